@@ -30,13 +30,14 @@ import { HttpAdapter } from './http-adapter.js';
 export type TelemetryFactory = (metrics: Metrics) => Promise<Telemetry | null>;
 
 /**
- * The order in which a request is processed. This class installs steps 2 and 3.
+ * The order in which a request is processed. This class installs the hooks of steps 2, 3 and 5.
  *
  * 1. `RestServer` holds a pipelined request until it is its turn, and passes requests to Fastify's router in batches.
- * 2. The hooks of every request run before its body is read. One that is not configured is not installed.
- * 3. The hooks of its route shed load, and then limit and read the body. A 405 response is sent before them.
+ *    `HttpAdapter` refuses a malformed path here, before any hook.
+ * 2. The common hooks run before the body is read. One that is not configured is not installed.
+ * 3. The hooks of the route shed load, and then limit and read the body. `WrongMethods` responds with 405 before them.
  * 4. Nest runs `TokenGuard`, the parameter decorators and the controller, and `ProblemFilter` if any step throws.
- *    `ResponseSender` sends the response.
+ * 5. `ResponseSender` sends the response, and its duration is recorded.
  *
  * The hooks see one request. `BatchService` applies the limits that depend on the number of its operations.
  */
@@ -105,6 +106,7 @@ export class RequestPipeline {
     replaceBodyParsers(instance);
   }
 
+  /** Step 5. */
   private addResponseHooks(adapter: HttpAdapter): void {
     const { sender } = adapter;
     const instance = adapter.getInstance();

@@ -16,7 +16,10 @@ type MemberView = RecoveryView['members'][number];
 /** How long to wait for a member's response, in election timeouts. The member may be busy loading its data. */
 const patienceTimeouts = 2;
 
-/** Reports which members survive, and on which of them to run `raftd recover`. */
+/**
+ * Reports which members survive, and on which of them to run `raftd recover`. That command is in
+ * commands/recover-data.ts, and consensus/start/recovery.ts plans its change to the log.
+ */
 @Injectable()
 export class RecoveryStatusService {
   constructor(

@@ -129,8 +129,8 @@ export class ByteBudget {
   }
 
   /**
-   * Cuts off the transfers that would take longest until half of the budget is free, and all large ones that have
-   * stalled. A single transfer may fill the budget while nobody waits.
+   * Cuts off transfers, slowest first, until half of the budget is free. Large ones that have stalled are all cut off.
+   * A single transfer may fill the budget while nobody waits.
    */
   private cutOffSlowest(movedBefore: ReadonlyMap<Transfer, number>): void {
     const slowestFirst = [...movedBefore]

@@ -1,23 +1,30 @@
 /*
- * The life of an HTTP connection. `RestServer` creates a Connection for every socket that it accepts, and has it in its
- * registry until the TCP socket closes. No other code keeps state for a socket.
+ * The life of an HTTP connection. `RestServer` creates a Connection for every socket that it accepts, and keeps it in
+ * its registry until the TCP socket closes.
  *
  *   accepted ── attach ──> unused ── first request ──> serving ── last response ──> draining ──> closed
  *                                                                                   (any state can go to closed)
  *
- * - `accepted`: it counts towards the connection limit. Without TLS, it is attached at once. With TLS, `MixedPort`
- *   reads the first byte and does the handshake, and closes the socket if either takes longer than the header timeout.
- *   Plain HTTP on a port that requires TLS is refused.
- * - `unused`: Node's HTTP parser reads it, and refuses it if no request arrives within the header timeout.
- * - `serving`: one request is handled at a time. While pipelined requests wait behind it, the socket is paused. Between
- *   requests, the keep-alive timeout applies. A client that does not read its responses is reset by `UnreadResponses`,
- *   or by the response budget when others need the capacity.
- * - `draining`: a response with `Connection: close` is written, but much of it may be undelivered. A short one skips
- *   this.
- * - `closed`: its timers are stopped, and its share of the budgets is released.
+ * - `accepted`: it counts towards the connection limit. Beyond the limit, it gets one response, which is a 503 unless
+ *   the request is a health probe; far beyond, Node drops it before this point. Without TLS, it is attached at once.
+ *   With TLS, `MixedPort` reads the first byte and does the handshake, each within the header timeout. Plain HTTP is
+ *   then attached if `--tls-mode` is `accept`, and refused otherwise.
+ * - `unused`: Node's HTTP parser reads it. It is refused if the headers of a request do not arrive in time.
+ * - `serving`: one request is handled at a time. Pipelined requests wait, and pause the socket; `Pipelining` closes a
+ *   connection that has too many. Between requests, the keep-alive timeout applies.
+ * - `draining`: a large response with `Connection: close` is written, but not delivered yet. A short one skips this
+ *   state. A response is the last if the client asks for that, if its request's body was refused, or if the node wants
+ *   its clients to move, because it lags, leaves the cluster or shuts down.
+ * - `closed`: its timers are stopped, and the bytes that it held are released.
  *
- * Bytes that are not HTTP get an error response, and the socket is closed shortly after it. A shutdown closes the
- * connections that are idle, and makes each further response the last of its connection.
+ * Three things can end it from several states:
+ *
+ * - A refusal, such as that of bytes which are not HTTP. The client gets an error response, and the socket is closed a
+ *   second later. If the client could take the error for the response to an earlier request, it is closed without one.
+ * - A client that does not read. Undelivered bytes count towards a budget that all connections share (ADR 26).
+ *   `UnreadResponses` measures them, and the connection is reset if it stalls, or is slow while the budget is full.
+ * - A shutdown. It closes the connection unless a request or a handshake is in progress. The services end their watches
+ *   and lock waits, and `NodeSupervisor` closes what is left after `--shutdown-timeout-ms`.
  */
 import type { Socket } from 'node:net';
 import { SMALL_BODY_BYTES } from './byte-budget.js';
@@ -25,10 +32,12 @@ import { KernelSocket } from './kernel-sockets.js';
 import { ResponseBuffer } from './response-buffer.js';
 import type { ResponseBufferOwner } from './response-buffer.js';
 
-/** A connection may always have this many pipelined requests waiting. */
+/**
+ * Up to this many pipelined requests may always wait on a connection. Further ones count towards the request budget.
+ */
 export const SHORT_QUEUE_MAX = 16;
 
-/** A paused connection is read once more after this many milliseconds, to see whether its client has closed it. */
+/** A paused connection is read again after this many milliseconds, to see whether its client has closed it. */
 const CLOSE_CHECK_MS = 1000;
 
 /** How often a TLS connection is checked for stuck writes once its client has stopped sending, in milliseconds. */
@@ -48,18 +57,21 @@ export interface ConnectionOwner {
   unregister(connection: Connection): void;
 }
 
-/** Holds all state of one client connection, from accept to close. */
+/** Holds the state of one client connection, from accept to close. */
 export class Connection {
   /** Pipelined requests that wait for an earlier response. */
   waitingRequests = 0;
-  /** Whether bytes that the client has sent may be unread because the socket is, or just was, paused for pipelining. */
+  /**
+   * Whether bytes that the client has sent may be unread because the socket is, or just was, paused for pipelining. The
+   * header timeout then does not apply.
+   */
   isPaused = false;
   private state: 'accepted' | 'unused' | 'serving' | 'draining' | 'closed' = 'accepted';
   /** The socket that carries HTTP: the TLS socket after a handshake, and otherwise the TCP socket. */
   private socket: Socket;
   private readonly kernel: KernelSocket;
   private buffer: ResponseBuffer | undefined;
-  /** The keep-alive timeout; 0 while a request is being handled. */
+  /** The keep-alive timeout, as Node sets it after each response. Node sets 0 when the next request arrives. */
   private idleTimeoutMs = 0;
   /** When a sweep first saw this number of bytes read; null until the first sweep after a response. */
   private idleSince: { readonly atMs: number; readonly bytesRead: number } | null = null;
@@ -88,7 +100,10 @@ export class Connection {
     return bySocket.get(socket);
   }
 
-  /** Undefined before `attach`, after a close, and for a connection within this process, which has no kernel buffer. */
+  /**
+   * Undefined before `attach`, after a close, and for the test server's in-memory connections, which have no kernel
+   * buffer.
+   */
   get responseBuffer(): ResponseBuffer | undefined {
     return this.buffer?.isOpen === true ? this.buffer : undefined;
   }
@@ -137,7 +152,7 @@ export class Connection {
     }
     if (count === 0) {
       this.resume();
-      // It counts as paused until the event loop has read from it once more.
+      // It counts as paused until the event loop has polled it once more, which has happened after two turns.
       setImmediate(() => setImmediate(() => (this.isPaused &&= this.waitingRequests > 0)));
     } else if (count < SHORT_QUEUE_MAX) {
       this.closeCheck = setTimeout(this.resume.bind(this), CLOSE_CHECK_MS).unref();
@@ -233,7 +248,7 @@ export class Connection {
 
   /**
    * Node stops writing to a connection once its client has stopped sending. TLS reports that in the same turn of the
-   * event loop as the last request, which may still wait for its batch. This makes it a turn later, as with TCP.
+   * event loop as the last request, which may still wait in `inBatches`. This makes it a turn later, as with TCP.
    */
   private deferEnd(): void {
     const { socket } = this;
@@ -268,7 +283,10 @@ export class Connection {
   }
 }
 
-/** A stream that is paused already emits no `pause`, but Node may have started to read again. */
+/**
+ * A stream that is paused already emits no `pause`, but Node may have started to read again, and stops only on that
+ * event.
+ */
 function stopReading(this: Socket): void {
   this.pause().emit('pause');
 }

@@ -1,5 +1,5 @@
 /*
- * All uses of the undocumented fields of Node's sockets and HTTP parser. Most would fail silently if a Node version
+ * The undocumented fields of Node's sockets and HTTP parser that http/ uses. Most would fail silently if a Node version
  * changed them, so test/integration/http/node-internals.spec.ts checks each against real connections.
  */
 import type { ServerResponse } from 'node:http';

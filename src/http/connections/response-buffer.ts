@@ -20,6 +20,7 @@ export class ResponseBuffer implements Transfer, Waiter {
   isOpen = true;
   /** Bytes that were undelivered at the last measurement. */
   blockedBytes = 0;
+  /** Bytes that the client is known to have received. */
   movedBytes = 0;
   /** When a measurement last found that the client had read something, or was not lagging. */
   progressMs = 0;

@@ -30,6 +30,8 @@ export class TokenGuard implements CanActivate {
       request.identify = authenticator.identifier(credentials);
     }
     if (authenticator.isDisabled) {
+      // The cluster may have tokens that this node has not applied yet, and a retry is recognized by the name of its
+      // token.
       return credentials === null || !hasIdempotencyKey(request) || authenticator.catchUp();
     }
     return this.admit(request, credentials);

@@ -75,8 +75,9 @@ export class Cors {
   }
 
   /**
-   * A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin
-   * of these pages.
+   * `csrf.ts` trusts a write with `Authorization`, because that header needs a preflight. But a browser reuses the
+   * preflight of a read for a POST to the same URL. So for the origins that may read, the check is repeated without
+   * that header.
    */
   private refuseWrite({ method, url, headers }: FastifyRequest): void {
     if (isWrite(method) && headers.origin !== undefined && this.isAllowed(headers.origin) && !LOGIN.test(url)) {

@@ -2,7 +2,10 @@ import { Problem } from '../../services/context/problem.js';
 import type { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
 import type { RequestHook } from './request-hook.js';
 
-/** The header of a JWT is longer than the id of any token. */
+/**
+ * Tells a JWT from a token, which is `ID.SECRET`: the part before the first dot is longer in a JWT than in an issued
+ * token.
+ */
 const jwtStart = /^bearer +(?=[\w-]{20})/i;
 
 /**

@@ -13,7 +13,7 @@ export function inBatches(proceed: RequestListener): RequestListener {
   let isCollecting = false;
   const startBatch = (): void => {
     for (const [request, response] of batch.splice(0)) {
-      // Hooks rely on a later `close` event.
+      // Hooks release what they hold on `close`, which a destroyed response may have emitted already.
       if (!response.destroyed) {
         proceed(request, response);
       }

@@ -39,7 +39,7 @@ export class RestServer extends Server implements ConnectionOwner {
   readonly budgets: Readonly<Record<'request' | 'response', ByteBudget>>;
   readonly limit: ConnectionLimit;
   readonly unreadResponses: UnreadResponses;
-  /** Sees each refusal that is sent on the bare socket, which no hook does. */
+  /** Called for each refusal that is sent on the bare socket, where Fastify's hooks cannot see it. */
   onRefused: ((socket: Socket, problem: Problem, requestId: string) => void) | null = null;
   private readonly registry = new Set<Connection>();
   private readonly log = new ThrottledLogger(new Logger('Http'), performance);
@@ -200,7 +200,7 @@ function serverOptions({ httpHeaderTimeoutMs, httpRequestTimeoutMs, httpKeepAliv
   return {
     maxHeaderSize: HEADER_BYTES_MAX,
     headersTimeout: Math.min(httpHeaderTimeoutMs, httpRequestTimeoutMs),
-    // Node's timeout would also end the upload of a restore. hooks/body-limits.ts applies one to the other routes.
+    // Node's timeout would also end the upload of a restore. hooks/body-limits.ts times the other bodies.
     requestTimeout: 0,
     keepAliveTimeout: httpKeepAliveMs,
     connectionsCheckingInterval: Math.min(SWEEP_INTERVAL_MS_MAX, Math.ceil(httpHeaderTimeoutMs / 2)),

@@ -59,7 +59,7 @@ export class UnreadResponses implements ResponseBufferOwner {
     }
   }
 
-  /** Does nothing if a measurement is running, or is scheduled with a pause that is no longer. */
+  /** Replaces a scheduled measurement only if this pause is shorter. Does nothing while one is running. */
   private measureIn(pauseMs: number): void {
     if (this.isMeasuring || (this.timer !== null && this.pauseMs <= pauseMs)) {
       return;
