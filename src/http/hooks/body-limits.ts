@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { FastifyInstance, FastifyRequest, RouteOptions } from 'fastify';
+import type { FastifyInstance, FastifyRequest, preParsingHookHandler, RouteOptions } from 'fastify';
 import type { Settings } from '../../config/table/settings.js';
 import { queueMsMax } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
@@ -12,7 +12,7 @@ import type { BodyLimits } from './arriving-body.js';
 import { takeAsArrived, takeAsStream } from './content-types.js';
 
 /** Fastify reads no body for these. */
-const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'TRACE', 'OPTIONS'];
+const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'TRACE'];
 
 /** White space that may surround a value in the body of a PUT, in bytes. */
 const SPACE_AROUND_VALUE_BYTES_MAX = 1024;
@@ -34,52 +34,67 @@ export function limitBodies(
   const lateProblem = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
   const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set(), scheduler };
   instance.addHook('onRoute', (route) => {
-    if ([route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
+    if (![route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
+      setBodyLimit(route, settings);
+      const limit = route.bodyLimit ?? settings.bodyBytesMax;
+      route.preParsing = bodyHook(sender, limits, { limit, isStream: route.config?.body === 'stream' });
+    }
+  });
+  // Fastify also reads the body of a request that has no route.
+  const withoutRoute = bodyHook(sender, limits, { limit: settings.bodyBytesMax, isStream: false });
+  instance.addHook('preParsing', (request, reply, payload, done) => {
+    if (request.is404 && !METHODS_WITHOUT_BODY.includes(request.method)) {
+      withoutRoute(request, reply, payload, done);
+    } else {
+      done(null, payload);
+    }
+  });
+}
+
+function bodyHook(
+  sender: ResponseSender,
+  limits: BodyLimits,
+  { limit, isStream }: { readonly limit: number; readonly isStream: boolean },
+): OmitThisParameter<preParsingHookHandler> {
+  return (request, reply, payload, done) => {
+    const { 'content-length': length = '0', 'transfer-encoding': encoding, expect } = request.headers;
+    const bytesMax = encoding === undefined ? Number(length) : limit;
+    if (bytesMax > limit) {
+      throw tooLargeProblem(request);
+    }
+    if (isContinueExpected(expect)) {
+      reply.raw.writeContinue();
+    }
+    if (isStream) {
+      takeAsStream(request.raw);
+      done(null, payload);
       return;
     }
-    setBodyLimit(route, settings);
-    const isStream = route.config?.body === 'stream';
-    const limit = route.bodyLimit ?? settings.bodyBytesMax;
-    route.preParsing = (request, reply, payload, done) => {
-      const { 'content-length': length = '0', 'transfer-encoding': encoding, expect } = request.headers;
-      const bytesMax = encoding === undefined ? Number(length) : limit;
-      if (bytesMax > limit) {
-        throw tooLargeProblem(request);
-      }
-      if (isContinueExpected(expect)) {
-        reply.raw.writeContinue();
-      }
-      if (isStream) {
-        takeAsStream(request.raw);
-        done(null, payload);
-        return;
-      }
-      if (bytesMax > SMALL_BODY_BYTES && !request.raw.destroyed) {
-        const body = new ArrivingBody(request.raw, limits, {
-          bytesMax,
-          queueMs: Math.min(timeoutMsOf(request), queueMsMax),
-          tooLarge: () => tooLargeProblem(request),
-          onComplete: (whole, queuedMs) => {
-            request.queuedMs = queuedMs;
-            done(null, whole);
-          },
-          onRefused: (problem) => {
-            sender.refuse(reply.header('connection', 'close'), problem);
-          },
-        });
-        reply.raw.once('close', body.release.bind(body));
-        return;
-      }
-      if (hasArrived(request.raw, bytesMax)) {
-        takeAsArrived(request.raw);
-      } else if (!request.raw.complete) {
-        awaitBody(request.raw, timeoutMs, () => {
-          sender.refuse(reply, lateProblem);
-        });
-      }
-      done(null, payload);
-    };
-  });
+    if (bytesMax > SMALL_BODY_BYTES && !request.raw.destroyed) {
+      const body = new ArrivingBody(request.raw, limits, {
+        bytesMax,
+        queueMs: Math.min(timeoutMsOf(request), queueMsMax),
+        tooLarge: () => tooLargeProblem(request),
+        onComplete: (whole, queuedMs) => {
+          request.queuedMs = queuedMs;
+          done(null, whole);
+        },
+        onRefused: (problem) => {
+          sender.refuse(reply.header('connection', 'close'), problem);
+        },
+      });
+      reply.raw.once('close', body.release.bind(body));
+      return;
+    }
+    if (hasArrived(request.raw, bytesMax)) {
+      takeAsArrived(request.raw);
+    } else if (!request.raw.complete) {
+      awaitBody(request.raw, limits.timeoutMs, () => {
+        sender.refuse(reply, limits.lateProblem);
+      });
+    }
+    done(null, payload);
+  };
 }
 
 /** The problem of a body above the limit of its route. */

@@ -112,6 +112,8 @@ describe('slow clients', () => {
     ['headers', 'GET /key/a HTTP/1.1\r\nHost: a\r\nX-'],
     ['a body', 'POST /key HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{"a"'],
     ['a value', 'PUT /key/a HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{"a"'],
+    ['bytes for an unknown path', 'POST /nope HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{"a"'],
+    ['chunks for an unknown path', 'OPTIONS /nope HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n'],
   ])('%s that do not end: 408', async (what, bytes) => {
     if (what === 'headers') {
       slow.app.getHttpServer().headersTimeout = headersTimeout;
