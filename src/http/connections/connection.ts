@@ -14,7 +14,7 @@
  *   connection that has too many. Between requests, the keep-alive timeout applies.
  * - `draining`: a large response with `Connection: close` is written, but not delivered yet. A short one skips this
  *   state. A response is the last if the client asks for that, if its request's body was refused, or if the node wants
- *   its clients to move, because it lags, leaves the cluster or shuts down.
+ *   its clients to move, because it is leaving, shutting down, or lags too far to serve them.
  * - `closed`: its timers are stopped, and the bytes that it held are released.
  *
  * Three things can end it from several states:
@@ -195,6 +195,10 @@ export class Connection {
     if (state === 'unused' || state === 'draining' || (state === 'accepted' && socket.bytesRead === 0)) {
       socket.destroy();
     }
+  }
+
+  destroy(): void {
+    this.socket.destroy();
   }
 
   private release(): void {

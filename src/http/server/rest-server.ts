@@ -108,6 +108,13 @@ export class RestServer extends Server implements ConnectionOwner {
     }
   }
 
+  /** Node's own method would miss the sockets that its parser does not have, such as those in a TLS handshake. */
+  override closeAllConnections(): void {
+    for (const connection of this.registry) {
+      connection.destroy();
+    }
+  }
+
   unregister(connection: Connection): void {
     this.registry.delete(connection);
     this.pipelining.dropWaiting(connection);

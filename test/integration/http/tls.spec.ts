@@ -1,9 +1,11 @@
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { RequestOptions } from 'node:https';
 import { connect as connectPlain } from 'node:net';
+import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
@@ -204,4 +206,18 @@ test('a node that stops waits for no connection that has not brought a request',
   await http?.close();
   http = null;
   await Promise.all(closed);
+});
+
+test('the end of the shutdown timeout closes a connection that is stalled in its handshake', async () => {
+  const { port } = await start({ httpHeaderTimeoutMs: 600_000, httpRequestTimeoutMs: 600_000 });
+  const server = http?.server;
+  assert(server !== undefined);
+  const client = connectPlain(port, '127.0.0.1').on('error', () => undefined);
+  const [accepted] = (await once(server, 'connection')) as [Socket];
+  client.write(Uint8Array.of(0x16, 3, 1));
+  await once(accepted, 'data');
+  server.closeAllConnections();
+  const isClosed = accepted.destroyed;
+  client.destroy();
+  expect(isClosed).toBe(true);
 });
