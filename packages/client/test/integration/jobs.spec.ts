@@ -310,19 +310,26 @@ it('continues in a store whose quota is used up, also with a long error', async 
   const node = await startNode({ storeBytesMax: 1024 * 1024 });
   try {
     store = connect({ endpoints: node.url });
+    const [secondRun, filled] = [new Deferred<void>(), new Deferred<void>()];
     let isFull = false;
-    const work = (): void => {
+    const work = async (): Promise<void> => {
+      if (runs.length > 1) {
+        secondRun.resolve();
+        await filled.promise;
+      }
       if (isFull) {
         throw new Error('é'.repeat(5000));
       }
     };
     startReplica('a', work, { cron: '* * * * * *', attempts: 1, onError: () => undefined }, { endpoints: node.url });
-    await untilStatus('succeeded');
+    // The store is filled during a run, because the job frees the bytes of its lock and lease after each.
+    await secondRun.promise;
     for (let bytes = 512 * 1024; bytes >= 1; bytes /= 2) {
       await Promise.allSettled(['a', 'b'].map((each) => store.put(`fill/${each}${bytes}`, 'x'.repeat(bytes))));
     }
     await expect(store.put('more', 'x'.repeat(600))).rejects.toMatchObject({ status: 507 });
     isFull = true;
+    filled.resolve();
     await untilStatus('failed');
     isFull = false;
     await untilStatus('succeeded');
