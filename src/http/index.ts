@@ -13,7 +13,6 @@ export type { BodyText, BodyWriter, HeaderList } from './responses/http-response
 export { Connection } from './connections/connection.js';
 export type { ResponseBuffer } from './connections/response-buffer.js';
 export { copyIfCapacity, joinIfCapacity, reserveCapacity, withCapacity } from './responses/backpressure.js';
-export { problemResponse } from './responses/problem-response.js';
 export { expectedProblem } from './responses/problem.filter.js';
 export { HttpProblem } from './responses/problem.js';
 export * from './openapi/api-docs.js';
