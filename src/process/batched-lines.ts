@@ -1,11 +1,11 @@
 import { BACKLOG_CHARACTERS_MAX, lostLines } from './stdio-errors.js';
 import { createLogger, missingLinesText } from './node-logger.js';
 
-/** A batch is written when it has this size, or this age. */
+/** A batch is written when it has this size, or this age. `kill -9` can therefore lose the lines of the last 10 ms. */
 const BATCH_CHARACTERS_MAX = 32 * 1024;
 const BATCH_AGE_MS_MAX = 10;
 
-/** These lines are dropped first, which leaves room for the node's other lines. */
+/** Request lines are dropped first, from a backlog of 3 MiB, which leaves room for the node's other lines. */
 const OWN_BACKLOG_CHARACTERS_MAX = 0.75 * BACKLOG_CHARACTERS_MAX;
 
 /** Writes frequent lines of ASCII to the standard output, many with one system call. */

@@ -1,7 +1,10 @@
 /** A standard output stream of the process. */
 export type OutputName = 'stdout' | 'stderr';
 
-/** Maximum characters buffered for the reader of a stream. Node itself queues writes to a pipe without a limit. */
+/**
+ * Maximum characters buffered for the reader of each stream: 4 MiB of ASCII. A node never waits for that reader, so it
+ * drops further lines and later reports how many. Node itself queues writes to a pipe without a limit.
+ */
 export const BACKLOG_CHARACTERS_MAX = 4 * 1024 * 1024;
 
 /**

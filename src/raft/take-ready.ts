@@ -57,7 +57,13 @@ function takeWrite(state: RaftState): CoreWrite | null {
 
 /**
  * Term and vote must be durable at once. The commit index can wait, since it would add a page to each write: it is
- * stored with entries after half of `commitPersistTicks`, and alone after all of them (ADR 16).
+ * stored with entries after half of `commitPersistTicks`, and alone after all of them. A batch with one small entry
+ * thus writes 1.5 pages of 4 KiB on average, instead of 2.5.
+ *
+ * Raft needs no stored commit index (Ongaro 2014 §3.8). It lets a restarted node show its former state without a
+ * leader, though a state that is up to `commitPersistTicks` older. A running node that reloads its data after an outage
+ * makes stale reads wait for a leader rather than go back. `raftd recover` treats the entries of that last period as
+ * possibly unacknowledged, and keeps them all.
  */
 function takeHardState(state: RaftState, isWriting: boolean): HardState | null {
   const handed = state.handedHardState;

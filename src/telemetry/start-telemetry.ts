@@ -8,6 +8,7 @@ import type { RequestTracer } from './request-record.js';
 import { Telemetry } from './telemetry.js';
 import { readTraceExport } from './trace-export.js';
 
+/** A shutdown waits at most a second for the reader of the request log, and for the export of traces. */
 const CLOSE_TIMEOUT_MS_MAX = 1000;
 
 /** Where every copy of the OpenTelemetry API keeps what a program has registered. */

@@ -111,8 +111,19 @@ export function recordAwaited(state: RaftState, id: NodeId, index: LogIndex): vo
 }
 
 /**
- * Announces a new commit index to a follower: at once where callers wait for it there, where clients follow the changes, or
- * where the members change, else with the next entries, or after a tick where none went out (ADR 15).
+ * Announces a new commit index to a follower. Raft leaves open when to do that. A message for each commit would be two
+ * of the six messages of a lone write on three nodes, and would wake a process for an entry that nobody awaits there.
+ *
+ * A follower is therefore told at once only if somebody waits there: for a forwarded write, a read index, a watch or a
+ * membership change. The leader sees the first two, and a node with watchers says so in its responses to heartbeats.
+ * The first commit of a term is also announced at once, because it decides the entries of earlier leaders. Otherwise
+ * the next entries carry the index, or a heartbeat does after at most two ticks.
+ *
+ * Stale reads at a follower, and reads that wait there for a `min-revision`, can thus see a write two ticks later. If
+ * the leader is lost, a few more entries wait for the first commit of the next one.
+ *
+ * Entries themselves are never held back. Collecting larger batches, or sending them to one follower first, would save
+ * processor time on one machine. Between machines, a commit would wait for a slower link or disk.
  */
 function announceCommit(state: RaftState, id: NodeId, progress: Progress): void {
   if (!hasUnannouncedCommit(state, progress)) {

@@ -7,7 +7,15 @@ export type Limits = Readonly<Record<LimitName, number>>;
 /** A limit on requests that stay open. */
 export type SlotName = Exclude<LimitName, 'requests'>;
 
-/** What one client has left of its limits. Each limit has a reserve of the same size, for requests that continue earlier work. */
+/**
+ * What one client has left of its limits. Each limit has a reserve of the same size, for requests that continue earlier
+ * work.
+ *
+ * - The reserve of the rate serves the retry of a write that was already applied, the last attempt of a lock wait, and
+ *   `GET /lease/ID`, which `RaftdbHealth` sends.
+ * - The reserve of `lock-waits` serves a holder or waiter that repeats its request with the same `Idempotency-Key` or
+ *   lease. The rate does not apply to such a request, so no limit costs a client its lock or its place in the queue.
+ */
 export class Allowance {
   private readonly bucket: TokenBucket;
   private reserve: TokenBucket | null = null;

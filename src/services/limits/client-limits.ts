@@ -58,9 +58,12 @@ export class ClientLimits {
   }
 
   /**
-   * Charges the operations of a request that has been admitted as one.
+   * Charges the operations of a request that has been admitted as one. Skipped operations do not count, and a write or
+   * batch that only gets the log time remains one request.
    *
-   * @param mayBorrow - The request cannot be split any more, so it must pass even if it exceeds the rate.
+   * @param mayBorrow - The request cannot be split any more, so it must pass even if it exceeds the rate. That holds
+   *   for a retry with `Idempotency-Age`, which must repeat the same batch. The client's next requests are then refused
+   *   until its average is back within the limit.
    * @throws Problem TOO_MANY_REQUESTS.
    */
   chargeOperations(caller: Caller, count: number, mayBorrow: boolean): void {
@@ -80,6 +83,7 @@ export class ClientLimits {
   allowanceOf(caller: Caller): Allowance {
     const client = this.access.validClient(caller);
     if (client === null) {
+      // `::ffff:10.0.0.1` is the same client as `10.0.0.1`.
       // A socket that has closed, or that is no network connection, has no address.
       return this.byAddress.of(unmapped(caller.address || ''));
     }

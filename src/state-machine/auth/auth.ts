@@ -88,7 +88,15 @@ export class Auth {
     return !this.table.required || this.refusal(actor, this.renewalPermissions(actor, lease)) === null;
   }
 
-  /** The keys count only if the rules differ from those of the last renewal, so a renewal usually takes constant time (ADR 40). */
+  /**
+   * A caller that loses its permissions must also lose its locks and registrations. So a renewal, or a lock request
+   * that uses the lease, needs permission to write every key of the lease, but only if the rules differ from those of
+   * the grant or the last renewal. Checking every time would make the cost grow with the lease. It would also end the
+   * lease of a program whose key an admin has copied elsewhere, because a copy keeps its lease. Such a lease still
+   * expires at the next change of the rules.
+   *
+   * A refused lease expires after its TTL, so its holder has stopped before the next one gets the lock.
+   */
   *renewalPermissions(actor: Actor | undefined, lease: LeaseId): Generator<RequiredPermission, void> {
     const { keyspace, leases } = this.features;
     yield { lease };

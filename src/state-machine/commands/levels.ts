@@ -14,9 +14,9 @@
  *   programs cannot apply.
  * - 6: bytes values (ADR 30), batches (ADR 31), schemas (ADR 32), bound tokens (ADR 33), and corrections to remembered releases,
  *   leases without an owner and the author of an expiry.
- * - 7: puts that keep the lifetime of their key (ADR 34), and lasting versions (ADR 35).
+ * - 7: puts that keep the lifetime of their key (`KeptLifetime`), and lasting versions (ADR 35).
  * - 8: commands and membership changes that expire (ADR 36), backups with tokens (ADR 39), and renewals that need
- *   permission (ADR 40).
+ *   permission (`Auth.renewalPermissions`).
  */
 export const levelMax = 8;
 

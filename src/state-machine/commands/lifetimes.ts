@@ -4,7 +4,16 @@ export type LeaseId = number;
 /** A key goes when its lease ends, or this long after its last write. Needs `leaseLevel`. */
 export type Lifetime = { readonly lease: LeaseId } | { readonly ttlMs: number };
 
-/** An existing key keeps its expiry, its lease, or its permanence. Needs `keptLifetimeLevel`. */
+/**
+ * An existing key keeps its expiry, its lease, or its permanence. Needs `keptLifetimeLevel`: older programs refuse a
+ * command with an unknown type of lifetime as a whole. Below that level, such a put in a batch fails alone.
+ *
+ * A client cannot do this by sending the remaining time again. That time is stale when the write is applied, so a busy
+ * key would never expire, and a TTL cannot be shorter than a second. Sending the lease again needs permission for it.
+ *
+ * Single puts, batches and transactions share the encoding. The client needs it in transactions for keys that a proxy
+ * would change in a path.
+ */
 export interface KeptLifetime {
   /** For a key that the put creates; undefined: it is permanent. */
   readonly ifCreated: Lifetime | undefined;

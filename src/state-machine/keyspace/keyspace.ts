@@ -113,7 +113,11 @@ export class Keyspace {
     return lifetime !== null && 'ttlMs' in lifetime && lifetime.ttlMs < 0 ? { ttlMs: 0 } : lifetime;
   }
 
-  /** Replaces a `KeptLifetime` by what it means for `key` now. A write must pass through here before it is charged or made. */
+  /**
+   * Replaces a `KeptLifetime` by what it means for `key` now. A write must pass through here after its permissions are
+   * checked, and before it is charged or made. Quota, history and snapshots therefore see an ordinary put, which
+   * inherits nothing else. A key that has expired but is not deleted yet accepts the write, and is deleted on time.
+   */
   resolveLifetime<Write extends { readonly lifetime?: PutLifetime }>(key: string, write: Write): Write {
     const { lifetime } = write;
     if (!isKept(lifetime)) {

@@ -20,7 +20,10 @@ export interface Lease {
   readonly owner: string;
   /** Whether it was made with a lock, and ends with it. */
   readonly isForLock: boolean;
-  /** The hash of the rules under which it was last granted or renewed (ADR 40); 0 if no rules were checked. */
+  /**
+   * The hash of the rules under which it was last granted or renewed; 0 if no rules were checked. It records rules
+   * instead of a token, because a JWT can come under another token without a change to either.
+   */
   readonly rulesHash: number;
 }
 

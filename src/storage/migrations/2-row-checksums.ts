@@ -3,7 +3,10 @@ import { columnsFor } from './column-types.js';
 
 const tables = ['hard_state', 'log_base', 'node_identity'] as const;
 
-/** A checksum for each row that had none. It is null until the row is written again. */
+/**
+ * A checksum for each row that had none. It is null until the row is written again. A program without this migration
+ * refuses the data as written by a newer version.
+ */
 export class RowChecksums implements MigrationInterface {
   name = 'RowChecksums0000000000002';
 

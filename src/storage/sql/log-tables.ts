@@ -147,6 +147,7 @@ export class LogTables {
     const [first = null] = batches;
     // The new position has the hard state with the commit index to store.
     const hardState = write.hardState === null ? null : after.hardState;
+    // Nobody else writes to the log, so its end is known, and an append needs to delete nothing first.
     const isAppending = reset === null && (first === null || first.firstIndex === before.lastIndex + 1);
     if (isAppending && batches.length <= 1 && identity === null) {
       await this.session.append(first, hardState);
