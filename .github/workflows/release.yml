@@ -169,6 +169,25 @@ jobs:
           path: packed/*
 
   # Last but for the release itself: a version on npm can never be replaced.
+  #
+  # This job has no npm token: each package names this file as a trusted publisher, which `npm trust list PACKAGE`
+  # shows. npm allows that only for a package that exists, so the first release takes these steps:
+  #
+  # 1. Make the repository public, which npm requires for provenance. You need npm 11.15 or later, and an npm account
+  #    with two-factor authentication.
+  # 2. Push the tag. This job fails, because npm does not trust it yet.
+  # 3. Publish the packages that this run has built, and trust the workflow. Only this version lacks npm's provenance.
+  #
+  #      gh run download "$RUN_ID" --name package --dir build/release
+  #      npm login
+  #      for package in raftdb raftdb-client raftctl; do
+  #        npm publish "./build/release/$package-$VERSION.tgz" --access public
+  #        npm trust github "$package" --repo "$OWNER/$REPOSITORY" --file release.yml --allow-publish
+  #      done
+  #
+  # 4. Run `gh run rerun "$RUN_ID" --failed`. It skips the published packages and creates the GitHub release.
+  # 5. In GitHub's package settings, make the image and the chart public. In each npm package's settings, disallow
+  #    tokens.
   packages:
     needs: [image, chart, archive]
     runs-on: ubuntu-24.04
@@ -182,7 +201,7 @@ jobs:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: package
-      # Each package names this file as its trusted publisher (see CONTRIBUTING.md). That needs npm 11.5.1, which Node.js 24 has.
+      # Trusted publishing needs npm 11.5.1, which Node.js 24 has.
       - name: Publish the packages, but for those that an earlier attempt has published
         run: |
           version="${GITHUB_REF_NAME#v}"
