@@ -22,6 +22,14 @@ compdef _raftctl raftctl`,
   fish: `complete -c raftctl -a '(raftctl complete -- (commandline -opc)[2..-1] (commandline -ct) 2>/dev/null)'`,
 };
 
+const completionHelp = `
+The script completes commands, flags and keys.
+
+Examples:
+  source <(raftctl completion bash)
+  source <(raftctl completion zsh)
+  raftctl completion fish | source`;
+
 /** How many keys are shown, and how long a shell waits for them. */
 const keys = { max: 100, timeoutMs: 1000 };
 
@@ -29,7 +37,8 @@ export function addCompletion(program: Command): void {
   program
     .command('completion')
     .addArgument(new Argument('<shell>').choices(Object.keys(scripts)))
-    .description('print the completion script for bash, zsh or fish: source <(raftctl completion bash)')
+    .description('print the completion script for bash, zsh or fish')
+    .addHelpText('after', completionHelp)
     .action((shell: string) => {
       process.stdout.write(`${scripts[shell] ?? ''}\n`);
     });

@@ -21,10 +21,14 @@ import { redactUsageError } from './redaction.js';
 import { putSeparatorBefore } from './separator.js';
 
 const notes = `
-Flags can also be set with environment variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or with a profile in
-~/.config/raftctl/profiles.json.
+Run raftctl COMMAND --help for the rules, limits and examples of a command. The pages that the help
+names, such as docs/operations/backups.md, are in the raftdb repository and the npm package raftdb.
 
-Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6 write outcome unknown or partial.`;
+Flags can also be set with environment variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or
+with a profile in ~/.config/raftctl/profiles.json.
+
+Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6 write outcome
+unknown or partial.`;
 
 /** @param version - Of this program. */
 export function makeProgram(version: string): Command {

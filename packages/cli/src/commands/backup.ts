@@ -9,16 +9,10 @@ import { listBackups } from '../backups/series.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { backupHelp, backupsHelp, restoreHelp } from '../help/backups.js';
 import { collect, folderName, levelOption, wholeNumber } from '../input.js';
 import { tableOf } from '../output/table.js';
 import { addFolderOptions } from '../recovery/folder-options.js';
-
-const locations = `
-Locations:
-  FILE, s3://BUCKET/PREFIX/NAME.backup   one backup
-  DIRECTORY/, s3://BUCKET/PREFIX         a series of backups named raftdb-TIMESTAMP.backup
-
-S3 uses the standard AWS settings, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_PROFILE.`;
 
 export function addBackupCommands(program: Command): void {
   addS3Options(program.command('backup <location>'))
@@ -27,6 +21,7 @@ export function addBackupCommands(program: Command): void {
     .option('--keep <count>', 'afterwards, delete all but this many backups of this cluster in the series', wholeNumber)
     .option('--force', 'save even if that replaces or supersedes an encrypted backup, or data that this cluster lacks')
     .addOption(levelOption())
+    .addHelpText('after', backupHelp)
     .action(
       withClient<SaveFlags>(async (context, location) => {
         const { save } = await import('../backups/saving/save.js');
@@ -35,6 +30,7 @@ export function addBackupCommands(program: Command): void {
     );
   addS3Options(program.command('backups <location>'))
     .description('list the backups in a directory or S3 prefix, oldest first')
+    .addHelpText('after', backupsHelp)
     .action(withClient(list));
   addRestoreCommand(program);
 }
@@ -60,7 +56,8 @@ function addRestoreCommand(program: Command): void {
       new Option('--prefix <folder>', 'restore only this folder, or else this key, by ordinary writes')
         .argParser(folderName)
         .conflicts(['tokens', 'tokensOnly', 'bumpRevision', 'idempotencyKey']),
-    );
+    )
+    .addHelpText('after', restoreHelp);
   addFolderOptions(command).action(
     withClient<RestoreFlags>(async (context, location) => {
       const { restore } = await import('../backups/restoring/restore.js');
@@ -81,8 +78,7 @@ function addS3Options(command: Command): Command {
   const addressing = 'bucket addressing (default: path with a custom endpoint, otherwise virtual)';
   return command
     .option('--s3-endpoint <url>', 'S3-compatible server (default: AWS_ENDPOINT_URL, otherwise AWS)')
-    .addOption(new Option('--s3-addressing <style>', addressing).choices(['path', 'virtual']))
-    .addHelpText('after', locations);
+    .addOption(new Option('--s3-addressing <style>', addressing).choices(['path', 'virtual']));
 }
 
 function list({ output, options, interruption }: Context<S3Flags>, location = ''): Promise<void> {

@@ -6,6 +6,8 @@ import type { ExecFlags } from '../config/exec.js';
 import type { SetFlags } from '../config/set-member.js';
 import type { RollbackFlags } from '../config/versions.js';
 import { documentOption, formats } from '../documents/formats.js';
+import { applyHelp, configGetHelp, configHelp, configSetHelp, diffHelp, rollbackHelp } from '../help/config.js';
+import { execHelp, syncHelp } from '../help/other-programs.js';
 import { collect, wholeNumber } from '../input.js';
 import { requireSeparator } from '../job/child.js';
 import { addFolderOptions, refuseFolderFlags } from '../recovery/folder-options.js';
@@ -13,20 +15,12 @@ import type { RecoveryFlags } from '../recovery/folder-options.js';
 import type { SyncFlags } from '../sync/installer.js';
 
 const dryRunHelp = 'only show the difference; exits with 4 if a schema or the permissions refuse the write';
-const pathNotes = '\nA path is dotted, such as db.hosts.0, or a JSON Pointer, such as /limits/~1login.';
-const applyNotes = `
-Files are YAML, JSON (also with comments), .env or .properties; - is standard input.
-Later files override earlier ones: objects merge, arrays replace, and null deletes a member.`;
-const syncNotes = `
-Strings and bytes are written unchanged, and other values as JSON. The file stays as it is during an outage and when
-the key is deleted. The command runs without a shell, at the start and after each change, and is retried if it fails.
-The check also runs without a shell. It gets the path of the new file as its last argument, or in place of %s.`;
-const execNotes = `
-The document is read once. Strings are passed unchanged, and other values as JSON. --env-prefix or --names is
-required, so that whoever may write the key cannot set variables such as NODE_OPTIONS.`;
 
 export function addConfigCommands(program: Command): void {
-  const config = program.command('config').description('manage a configuration document, which is stored in one key');
+  const config = program
+    .command('config')
+    .description('manage a configuration document, which is stored in one key')
+    .addHelpText('after', configHelp);
   config
     .command('apply <key> <file...>')
     .description('merge files, replace the document with the result, and show the difference')
@@ -34,7 +28,7 @@ export function addConfigCommands(program: Command): void {
     .addOption(new Option('--format <format>', 'how to read the files (default: detected)').choices(formats))
     .addOption(documentOption())
     .option('-y, --yes', 'at a terminal, do not ask if a name without a value deletes values of an earlier file')
-    .addHelpText('after', applyNotes)
+    .addHelpText('after', applyHelp)
     .action(
       withClient<ApplyFlags>(async (context, key = '', ...files) => {
         const { applyFiles } = await import('../config/documents.js');
@@ -43,8 +37,8 @@ export function addConfigCommands(program: Command): void {
     );
   config
     .command('get <key> [path]')
-    .description('print the document, or one of its members')
-    .addHelpText('after', pathNotes)
+    .description('print the document, or one of its fields')
+    .addHelpText('after', configGetHelp)
     .action(
       withClient(async (context, key = '', path = '') => {
         const { getMember } = await import('../config/documents.js');
@@ -53,11 +47,11 @@ export function addConfigCommands(program: Command): void {
     );
   config
     .command('set <key> <path> <value>')
-    .description('set one member and keep the others; the value - is standard input')
+    .description('set one field and keep the others; the value - is standard input')
     .option('--json', 'store the value as JSON, not as a string')
-    .option('-y, --yes', 'at a terminal, do not ask if the document was deleted and its other members are lost')
+    .option('-y, --yes', 'at a terminal, do not ask if the document was deleted and its other fields are lost')
     .option('--dry-run', dryRunHelp)
-    .addHelpText('after', pathNotes)
+    .addHelpText('after', configSetHelp)
     .action(
       withClient<SetFlags>(async (context, key = '', path = '', value = '') => {
         const { setMember } = await import('../config/set-member.js');
@@ -67,6 +61,7 @@ export function addConfigCommands(program: Command): void {
   config
     .command('diff <key> <other-key>')
     .description('show the changes that turn the first document into the second')
+    .addHelpText('after', diffHelp)
     .action(
       withClient(async (context, from = '', to = '') => {
         const { diffKeys } = await import('../config/documents.js');
@@ -87,7 +82,8 @@ function addRollbackCommand(program: Command): void {
       wholeNumber,
     )
     .option('--prefix', 'treat the key as a folder; `raftctl ls --deleted FOLDER` finds its deletions')
-    .option('--dry-run', dryRunHelp);
+    .option('--dry-run', dryRunHelp)
+    .addHelpText('after', rollbackHelp);
   addFolderOptions(rollback).action(
     withClient<RollbackFlags & RecoveryFlags & { readonly prefix?: boolean }>(async (context, key = '') => {
       if (context.options.prefix === true) {
@@ -113,7 +109,7 @@ function addProgramCommands(config: Command): void {
     .option('--mode <octal>', "the file's permissions (default: its current ones, or 600 for a new file)", fileMode)
     .option('--once', 'write the file, run the command and exit')
     .option('--kill-after <time>', 'kill a check or command that runs longer than this', '1m')
-    .addHelpText('after', syncNotes)
+    .addHelpText('after', syncHelp)
     .action(
       withClient<SyncFlags>(async (context, key = '', ...command) => {
         requireSeparator(`config sync ${key} --out ${context.options.out}`, command);
@@ -124,10 +120,10 @@ function addProgramCommands(config: Command): void {
   config
     .command('exec <key> <command...>')
     .usage('[options] <key> -- <command...>')
-    .description('run a command with the members of a document as environment variables')
+    .description('run a command with the fields of a document as environment variables')
     .option('--env-prefix <prefix>', 'begin the name of each variable with this prefix, such as APP_')
-    .option('--names <names>', 'pass only these comma-separated members, which must exist; can be repeated', collect)
-    .addHelpText('after', execNotes)
+    .option('--names <names>', 'pass only these comma-separated fields, which must exist; can be repeated', collect)
+    .addHelpText('after', execHelp)
     .action(
       withClient<ExecFlags>(async (context, key = '', ...command) => {
         requireSeparator(`config exec ${key}`, command);

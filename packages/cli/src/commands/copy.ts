@@ -4,6 +4,7 @@ import type { CopyRequest } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
+import { copyHelp, moveHelp } from '../help/keys.js';
 import { asFolder } from '../input.js';
 import { CopyWarnings } from '../import-export/copy-warnings.js';
 import { counted } from '../output/output.js';
@@ -22,7 +23,7 @@ export function addCopyCommands(program: Command): void {
       .option('--prefix', 'treat both names as folders: app means app/')
       .option('--overwrite', 'accept an existing destination, and replace keys of the same name')
       .option('--in-steps', `accept more than ${keysMax} keys or ${copyLimits.bytesMax / 2 ** 20} MiB; not atomic`)
-      .addHelpText('after', '\nKeys keep their lease or remaining TTL. A destination that ends with / is a folder.')
+      .addHelpText('after', verb === 'move' ? moveHelp : copyHelp)
       .action(
         withClient<CopyFlags>((context, from = '', to = '') =>
           copy(context, requestOf({ from, to, move: verb === 'move' }, context.options)),

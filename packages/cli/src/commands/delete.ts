@@ -3,6 +3,7 @@ import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { confirm, shouldAsk } from '../confirm.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
+import { deleteHelp } from '../help/keys.js';
 import { asFolder } from '../input.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
@@ -20,6 +21,7 @@ export function addDeleteCommand(program: Command): void {
     .description('delete keys, or all keys with a prefix')
     .option('--prefix', 'treat each key as a prefix: shop also matches shop-admin/, and shop/ does not')
     .option('-y, --yes', 'at a terminal, do not ask if a prefix matches keys outside its folder')
+    .addHelpText('after', deleteHelp)
     .action(
       withClient<DeleteFlags>(async (context, ...operands) => {
         if (context.options.prefix === true && shouldAsk(context.options)) {

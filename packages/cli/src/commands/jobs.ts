@@ -7,6 +7,7 @@ import { recordSuffix } from '../../../client/src/jobs/job-record.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { jobsHelp } from '../help/locks.js';
 import { shortened } from '../output/output.js';
 import { tableOf } from '../output/table.js';
 
@@ -21,6 +22,7 @@ export function addJobCommands(program: Command): void {
     .description(`list the scheduled jobs, by default those under ${defaultJobPrefix}`)
     .option('--check', 'exit with 1 if a job is overdue, and with 3 if there is none')
     .option('--grace <time>', 'how long a run may be due without a success (default: 1h)')
+    .addHelpText('after', jobsHelp)
     .action(withClient<JobsFlags>(list))
     .command('run <name>')
     .description('request a manual run, which does not affect the schedule')

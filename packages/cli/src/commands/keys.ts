@@ -6,6 +6,7 @@ import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { exactJson } from '../../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { getHelp, historyHelp, listHelp } from '../help/keys.js';
 import { levelOption, wholeNumber } from '../input.js';
 import { label } from '../output/escape.js';
 import { printList, writeAll } from '../output/listing.js';
@@ -40,6 +41,7 @@ export function addKeyCommands(program: Command): void {
     program
       .command('get <key>')
       .description('print the value of a key, or of all keys with a prefix')
+      .addHelpText('after', getHelp)
       .option('--prefix', 'treat the key as a prefix')
       .option('--keys-only', 'list the keys with this prefix, like ls')
       .addOption(new Option('--raw', 'print the JSON text exactly as stored').conflicts(['prefix', 'keysOnly']))
@@ -60,6 +62,7 @@ export function addKeyCommands(program: Command): void {
       .command('ls [prefix]')
       .alias('list')
       .description('list keys')
+      .addHelpText('after', listHelp)
       .option('-l, --long', 'also show revisions and values, which a terminal gets shortened')
       .option('-d, --delimiter <text>', 'list one level: group keys into folders by this separator, such as /')
       .addOption(
@@ -74,7 +77,8 @@ export function addKeyCommands(program: Command): void {
   program
     .command('history <key>')
     .description('show the latest changes of a key, newest first')
-    .option('--diff', 'show which members each write changed, instead of whole values')
+    .option('--diff', 'show which fields each write changed, instead of whole values')
+    .addHelpText('after', historyHelp)
     .action(withClient(history));
 }
 

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { Option } from 'commander';
 import type { Command } from 'commander';
 import { hasCode } from '../../../client/src/index.js';
 import type { Holder } from '../../../client/src/index.js';
@@ -6,6 +7,7 @@ import { untilAborted } from '../../../client/src/lifetime/signals.js';
 import { withClient } from '../command.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { lockHelp } from '../help/locks.js';
 import { requireSeparator } from '../job/child.js';
 import { Supervisor } from '../job/supervisor.js';
 import { inLine, label } from '../output/escape.js';
@@ -23,12 +25,15 @@ export function addLockCommands(program: Command): void {
   program
     .command('lock <name> [command...]')
     .usage('[options] <name> [-- command...]')
-    .description('hold a lock while a command runs, or until Ctrl-C: raftctl lock locks/nightly -- ./job.sh')
+    .description('hold a lock while a command runs, or until Ctrl-C')
     .option('--ttl <time>', 'the lock expires this long after its last renewal', '30s')
     .option('--wait <time>', 'give up after this time (default: wait indefinitely)')
     .option('--no-wait', 'fail immediately if the lock is held')
     .option('--grace <time>', 'time from SIGTERM to SIGKILL for the command, while the lock is held', '5s')
-    .option('--value <text>', 'identifies the holder to other clients', hostname())
+    .addOption(
+      new Option('--value <text>', 'identifies the holder to other clients').default(hostname(), 'the host name'),
+    )
+    .addHelpText('after', lockHelp)
     .action(withClient<LockFlags>(lock));
 
   program

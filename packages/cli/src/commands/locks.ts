@@ -3,6 +3,7 @@ import type { LockPage, LockStatus } from '../../../../src/api/answers.js';
 import type { RaftdbClient, ReadOptions } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';
+import { locksHelp } from '../help/locks.js';
 import { levelOption } from '../input.js';
 import { printList } from '../output/listing.js';
 import { seconds, shortened } from '../output/output.js';
@@ -15,6 +16,7 @@ export function addLockListCommand(program: Command): void {
     .command('locks [prefix]')
     .description('list the locks that are held')
     .addOption(levelOption())
+    .addHelpText('after', locksHelp)
     .action(
       withClient<LocksFlags>(async ({ client, output, options }, prefix) => {
         await printList(output, allLocks(client, { prefix, level: options.level }), {

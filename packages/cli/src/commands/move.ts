@@ -2,14 +2,10 @@ import { Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import { documentOption, formats } from '../documents/formats.js';
+import { exportHelp, importHelp } from '../help/import-export.js';
 import { collect, folderName, isDirectory } from '../input.js';
 import { exportKeys } from '../import-export/export.js';
 import type { TreeFlags } from '../trees/import-tree.js';
-
-const importNotes = `
-Without --prefix, the file is the output of raftctl export, etcdctl get -w json or consul kv export.
-With --prefix app/, the file db/port of a directory, or port in db of a YAML or JSON file, becomes the key app/db/port.
-To store a file as one document instead, use raftctl config apply.`;
 
 export function addMoveCommands(program: Command): void {
   program
@@ -32,7 +28,7 @@ export function addMoveCommands(program: Command): void {
       '--dry-run',
       'validate, also against the schemas, without writing; with --prefix, show the difference to the store',
     )
-    .addHelpText('after', importNotes)
+    .addHelpText('after', importHelp)
     .action(
       withClient<TreeFlags>(async (context, file = '') => {
         const { prefix, prune, format, document, exclude, diff } = context.options;
@@ -48,5 +44,6 @@ export function addMoveCommands(program: Command): void {
   program
     .command('export [prefix]')
     .description('print all permanent keys and their values as a JSON object')
+    .addHelpText('after', exportHelp)
     .action(withClient(exportKeys));
 }

@@ -8,6 +8,7 @@ import type { PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
+import { putHelp } from '../help/keys.js';
 import { checkedJson, decodeText, readInput, wholeNumber } from '../input.js';
 import { withoutPath } from '../redaction.js';
 
@@ -48,7 +49,7 @@ export function addPutCommand(program: Command): void {
     .option('--if-missing', 'only if the key does not exist')
     .option('--if-revision <n>', 'only if the key still has this revision', wholeNumber)
     .addOption(new Option('--at-file', 'read a value of the form @FILE from that file').hideHelp())
-    .addHelpText('after', '\nStandard input is stored byte for byte, but a single piped line loses its line ending.')
+    .addHelpText('after', putHelp)
     .action(withClient<PutFlags>(put));
 }
 

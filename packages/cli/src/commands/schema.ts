@@ -12,6 +12,7 @@ import type { RaftdbClient } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
+import { schemaSetHelp } from '../help/config.js';
 import { checkedJson, decodeText, isYaml, nameOf, readInput } from '../input.js';
 import { inLine } from '../output/escape.js';
 import { counted, shortened } from '../output/output.js';
@@ -37,6 +38,7 @@ export function addSchemaCommands(program: Command): void {
     .description('attach a schema in JSON or YAML, and list the values that violate it; - is standard input')
     .option('--nested', 'with --prefix: the schema describes the tree of keys, not each value')
     .option('--dry-run', 'only check the present values; exits with 4 if any violates the schema')
+    .addHelpText('after', schemaSetHelp)
     .action(withClient<SetFlags>(setSchema));
   scoped('get <key>').description('print a schema').action(withClient<ScopeFlags>(getSchema));
   schema

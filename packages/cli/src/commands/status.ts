@@ -5,6 +5,7 @@ import { clusterWarnings, warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
+import { statusHelp } from '../help/status.js';
 import { nodeCondition, storageFailure } from '../node-condition.js';
 import { openClusterWarning, tokensRequired } from '../auth-status.js';
 import { counted } from '../output/output.js';
@@ -24,6 +25,7 @@ export function addStatusCommands(program: Command): void {
     .description('show cluster health, alarms, warnings and quota usage')
     .option('--node', 'show the responding node; select it with a single endpoint')
     .option('--wait <time>', 'wait up to this long for one of the endpoints to be ready')
+    .addHelpText('after', statusHelp)
     .action(withClient<StatusFlags>(status));
   program
     .command('recovery')

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { transactionHelp, watchHelp } from '../help/keys.js';
 import { checkedJson, decodeText, nameOf, readInput, wholeNumber } from '../input.js';
 import { jsonLine, textOf } from '../output/values.js';
 import { inLine, label } from '../output/escape.js';
@@ -24,11 +25,13 @@ export function addWatchCommands(program: Command): void {
     .option('--since <revision>', 'start after this revision instead of now', wholeNumber)
     .option('--initial', 'show the current keys first')
     .option('--lock', 'watch the holder of the lock with this name')
+    .addHelpText('after', watchHelp)
     .action(withClient<WatchFlags>(watch));
 
   program
     .command('txn [file]')
     .description('run a JSON transaction from a file or standard input: {"if": [...], "then": [...], "else": [...]}')
+    .addHelpText('after', transactionHelp)
     .action(
       withClient(async ({ client, output }, file = '-') => {
         const text = decodeText(await readInput(file, transactionLimit), nameOf(file));

@@ -1,0 +1,95 @@
+/** The long help of the commands that give values to programs without a client. */
+
+const noShell = `raftctl starts the command without a shell, and never puts a value into its arguments. The guide
+docs/guides/other-programs.md has more examples.`;
+
+export const syncHelp = `
+${noShell}
+
+The content:
+  Strings and bytes are written unchanged, and other values as JSON. A document from config apply
+  therefore arrives as JSON. To keep a file in its own format, store it with raftctl put --file.
+
+The command:
+  The command is optional. It runs once at the start, even if the file was current, and after each
+  change of the file. raftctl reports what it does on standard error. With --once, it fails if the
+  key is missing, the store is down or the command fails.
+
+What raftctl does when:
+  the key is missing or deleted   It keeps the file, and waits for the key.
+  the store is down               It keeps the file, and reconnects.
+  the key changes while the       It waits for the command, and then writes the newest value.
+    command runs
+  the file is edited or deleted   It notices that only at the next write of the key, and then
+                                  replaces the file.
+  the command fails               It keeps the new file, and retries with pauses that grow from 1
+                                  to 30 seconds.
+  the command hangs               It kills the command and its child processes after --kill-after,
+                                  and retries.
+  the file or the program is      It exits with 1 if that happens at the first attempt, and
+    unusable                      otherwise retries.
+  the token is refused            It exits with 4. If a token from --token-file expires or is
+                                  revoked, it first waits 30 seconds for a new one.
+  it gets SIGINT, SIGTERM,        It sends SIGTERM to a running command and its child processes,
+    SIGHUP or SIGQUIT             waits for the command, and exits.
+
+Replacing the file:
+  raftctl renames a new file over the old one, so it needs permission to write in that directory. A
+  symbolic link is followed. To share the file with a container, mount its directory, because a
+  mount of the file itself keeps the old content.
+
+Permissions:
+  A new file is readable only by its owner, unless you pass --mode, such as 644. An existing file
+  keeps its mode, and its owner and group if raftctl's user may set them. A group that cannot be
+  kept loses its permissions, with a warning. On Windows, a mode decides only whether the file is
+  read-only, and has no effect on who may read it.
+
+  An access control list is lost without a warning, and its mask becomes the permissions of the
+  file's group. Set a default ACL on the directory instead.
+
+Checking a value:
+  With --check, a value replaces the file only if that program exits with 0. Otherwise raftctl
+  keeps the old file, if there is one, and repeats the check with pauses that grow from 1 to 30
+  seconds, until it passes or the key changes. With --once, it exits with 4. A check that exceeds
+  --kill-after is killed and retried.
+
+  The program gets the path of a candidate file as its last argument, or in place of %s. Quotes
+  group words, but no shell is used. A script, also one after sh -c, finds the path in $1. The
+  program's output goes to standard error, unless the key is concealed (docs/guides/secrets.md).
+
+  The candidate is a hidden file beside the real one, with the same extension and permissions. Make
+  sure that your service does not load it: the pattern *.conf skips hidden files in nginx, but not
+  in every program.
+
+Examples:
+  raftctl config sync config/shop --out shop.json --once
+  raftctl config sync nginx/conf --out /etc/nginx/nginx.conf --check 'nginx -t -c' \\
+    -- nginx -s reload`;
+
+export const execHelp = `
+${noShell}
+
+Variables:
+  raftctl reads the document once, and adds its top-level fields to the command's environment. They
+  replace variables of the same name. Strings are passed unchanged, and other values as JSON. A
+  field that is null is left out. If the document cannot be read, the command does not start.
+
+  The command also inherits raftctl's own environment, including RAFTDB_TOKEN, and its standard
+  input, output and error.
+
+Choosing the fields:
+  --env-prefix or --names is required, so that whoever may write the key cannot set variables such
+  as NODE_OPTIONS. --env-prefix APP_ passes all fields, so that PORT becomes APP_PORT. The case of
+  names stays as it is, and a missing underscore is added to the prefix. If a field in --names is
+  missing, raftctl exits with 3. With both flags, list the fields without the prefix.
+
+Signals:
+  raftctl stays as the parent of the command, and exits with its exit code. It passes SIGINT,
+  SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH on, so a signal to the whole process
+  group reaches the command twice. Under systemd, set KillMode=mixed to avoid that. If standard
+  input is a terminal, raftctl does not pass on SIGINT, SIGQUIT and SIGWINCH, because the terminal
+  sends them to the command itself.
+
+Examples:
+  raftctl config exec config/worker --env-prefix APP_ -- ./worker
+  raftctl config exec config/worker --names PORT,HOST -- ./worker`;
