@@ -54,31 +54,93 @@ import { requireSelection } from './watching/selection.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
 
 export interface ClientOptions {
-  /** Addresses of the nodes, such as `http://localhost:8091`. Any of them may be down. */
+  /**
+   * The addresses of the nodes, such as `http://localhost:8091`, as an array or separated by commas. Any of them may be
+   * down. One DNS name for all nodes works too, and so does a load balancer that picks a node for each connection.
+   *
+   * An address without a scheme defaults to port 8091. It uses HTTPS if a `tls` option is set or another address begins
+   * with `https://`. An address may include the path prefix of a proxy. The client contacts only these addresses and
+   * follows no redirects.
+   */
   readonly endpoints: string | readonly string[];
-  /** `ID.SECRET` or a JWT. A function is called again after five seconds, and when a node refuses its token. */
+  /**
+   * A token (`ID.SECRET`) or a JWT, or a function that returns one. The function is called again when its token is five
+   * seconds old or a node responds with 401. To replace a token safely, see `docs/reference/retries.md`.
+   */
   readonly token?: string | TokenProvider | undefined;
-  /** In place of `token`: a file with it, such as a projected service account token. It may change at any time. */
+  /**
+   * The path of a file that contains a token, or of the root token file, instead of `token`. The client reads it again
+   * when its token is five seconds old or a node responds with 401, so you can replace it while the program runs.
+   *
+   * If a token from a file or a function expires before its replacement is available, work that is already running
+   * waits for the new token:
+   *
+   * - Watches and elections keep retrying. Their status is `retrying`, and `onError` gets each refusal.
+   * - Calls that wait for a lock wait for 30 seconds.
+   * - A held lock or lease waits until its TTL runs out. If the work under a lock ends while there is no valid token,
+   *   the client cannot release the lock, which expires instead.
+   */
   readonly tokenFile?: string | undefined;
-  /** Precedes every key, prefix and lock name, as with the method `namespace`. */
+  /** A prefix for all keys and lock names, as with {@link RaftdbClient.namespace}. */
   readonly namespace?: string | undefined;
-  /** Certificates, where the authority of the nodes is a private one. With any of them, endpoints without a scheme use HTTPS. */
+  /** The certificates for a private CA or for mutual TLS. See {@link TlsOptions}. */
   readonly tls?: TlsOptions | undefined;
-  /** How long a call may take by default, with all attempts and the wait for a connection, in milliseconds. Default: 15,000. */
+  /** The default time limit of a call, with all retries and the wait for a connection. Default: 15,000. */
   readonly timeoutMs?: number | undefined;
-  /** How long a node may be silent before another is tried, in milliseconds. Default: 6,000, or about 500 if probes show that it has failed. */
+  /**
+   * How long a node may be silent before the client tries another one. Default: 6,000.
+   *
+   * By default, the client also probes a node whose response is overdue, which is after 500 ms or three times the usual
+   * response time, whichever is longer. If the node seems to have failed, the client sends the request again and takes
+   * the first result. Behind one address, a body above 4 KiB first gets the time that its upload may need, up to five
+   * seconds. The client waits for the whole `attemptMs` only in these cases:
+   *
+   * - You have set `attemptMs`, which turns the probes off.
+   * - A proxy refuses the probes.
+   * - You use a custom `transport` with host names, and two probes in a row were silent or one took four seconds.
+   * - The load balancer cannot reach a node that the other nodes can.
+   * - The response has already begun.
+   * - The call is a restore, or a `request()` that changes the members, waits, or writes without an idempotency key.
+   */
   readonly attemptMs?: number | undefined;
-  /** Backing off at a per-client limit does not count towards the default timeout, as batch jobs want it. Default: false. */
+  /**
+   * Stops the client's `timeoutMs` from running while a call waits after a rate limit (429), which suits batch jobs. It
+   * does not apply to a call with a `timeoutMs` of its own. Default: false.
+   */
   readonly waitWhenLimited?: boolean | undefined;
-  /** Whether concurrent gets, puts and deletes may share requests. Default: true. */
+  /**
+   * Whether concurrent calls of `get`, `getItem`, `put` and `delete` share requests. A single call is sent at once, and
+   * each call keeps its own result, error, signal and timeout. Default: true.
+   *
+   * Values above 4 KiB are batched only when they are queued for the same key. Reads that name a revision are never
+   * batched, and neither are the reads of a client with your own `json` parser.
+   */
   readonly batching?: boolean | undefined;
-  /** Whether writes to one key wait for each other, so that they take effect in the order of the calls. Default: true. */
+  /**
+   * Whether this client's writes to one key take effect in the order of the calls. That includes `putMany`,
+   * `deletePrefix` and `txn`. With `false`, they are sent in parallel. Default: true.
+   *
+   * To keep the order, a key has one request in progress at a time. The calls of `put` and `delete` that wait for it
+   * share the next request, up to 256 calls or 256 KiB, if they have the same timeout. These batches adapt to a slow
+   * link, but can time out if the link suddenly drops below about 400 kbit/s. Other writes, such as `txn`, `putMany`
+   * and `putRaw`, take one round trip each. Unless you set `timeoutMs`, a write does not time out while the writes
+   * ahead of it keep succeeding.
+   */
   readonly ordering?: boolean | undefined;
-  /** Called after each attempt, for logs and metrics. */
+  /**
+   * Called with an {@link AttemptReport} after each attempt, for logs and metrics. A silent attempt that the client has
+   * repeated is reported as `UNREACHABLE`, and a second time if its result arrives first after all.
+   */
   readonly onAttempt?: ((report: AttemptReport) => void) | undefined;
-  /** Reads and writes values in place of `JSON`, such as numbers of more digits than JavaScript keeps. */
+  /**
+   * A {@link JsonFormat} to use instead of `JSON`, for example to keep numbers of more than 15 digits. With
+   * {@link exactJson}, values are not parsed.
+   */
   readonly json?: JsonFormat | undefined;
-  /** Default: Node's HTTP client, and `fetch` in a browser. */
+  /**
+   * A custom HTTP transport. It does its own DNS lookups, so it must also bridge an outage of DNS and choose among the
+   * addresses of a name. Default: Node's HTTP client, or `fetch` in a browser.
+   */
   readonly transport?: Transport | undefined;
   /** Clocks, timers and randomness, for the test server and the simulator. @internal */
   readonly runtime?: Runtime | undefined;
@@ -112,7 +174,10 @@ export interface Backup {
 }
 
 export interface BackupOptions extends CallOptions, Pick<ReadOptions, 'level'> {
-  /** Includes the tokens, for `raftctl restore --tokens`. Their digests give read access to the cluster, so encrypt the bytes. */
+  /**
+   * Includes the tokens, for `raftctl restore --tokens`. Their digests give read access to the cluster, so encrypt the
+   * backup.
+   */
   readonly tokens?: boolean | undefined;
 }
 
@@ -121,11 +186,22 @@ export interface RestoreOptions extends RetryOptions {
   readonly bumpRevision?: number | undefined;
 }
 
-/** A client of one cluster. It needs no connection to begin with, and can be used for the whole life of a program. */
+/**
+ * A client of one cluster. It connects on demand, and can be used for the whole life of a program.
+ *
+ * The client sends at most 96 reads and writes at a time, and further calls wait in a queue. That wait counts towards
+ * `timeoutMs`. A call whose time ends in the queue fails with `UNREACHABLE` and changes nothing. While all nodes are
+ * unavailable, the calls take turns to retry, about twice a second. As soon as one succeeds, all continue.
+ *
+ * Batches, locks and renewals have connections of their own, so a burst of writes cannot make you lose a lock. Each
+ * watch takes one more, and so does the repetition of a silent request. With hundreds of locks in use, a client can
+ * open several hundred connections. With TLS, each new one costs a handshake. If many connections break while the
+ * process is short of CPU, the handshakes can make further attempts time out.
+ */
 export class RaftdbClient extends Reader {
   private readonly updateQueues = new UpdateQueues();
 
-  /** @param options - Or the endpoints alone. */
+  /** @param options - The options, or only the endpoints. */
   constructor(options: ClientOptions | ClientOptions['endpoints']) {
     warnOfSecondArgument('new RaftdbClient', arguments.length);
     const isList = typeof options !== 'object' || Array.isArray(options);
@@ -166,8 +242,13 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * This client, confined to the keys and locks that begin with `prefix`, which it names without it. Both share their connections, and
-   * close together. A subclass with `#private` members needs the option `namespace` instead.
+   * Returns a client that adds `prefix` to every key and lock name, also in watches and transactions, and removes it
+   * from the results. End the prefix with a slash, because none is added. Both clients share their connections, and
+   * `close()` closes both.
+   *
+   * Errors contain the full names of keys, and `request()` does not add the prefix. `backup()`, `restore()` and
+   * `deletePrefix('')` are refused in a namespace. A subclass with `#private` fields needs the option `namespace`
+   * instead of this method.
    */
   namespace(prefix: string): this {
     requireText('A prefix', prefix);
@@ -175,10 +256,18 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Changes a value without losing a concurrent write. `updater` runs again whenever another write came between, so it should have no
-   * other effect. The key keeps its lease or expiry, unless the options name one.
+   * Changes a value without losing a concurrent write. It reads the key, and writes the result of `updater` if the key
+   * is still unchanged. Otherwise it backs off and starts again, so `updater` should have no side effects.
    *
-   * @throws RaftdbError `CONDITION_FAILED` if other writes came between until the end of `timeoutMs`.
+   * - One client's updates of a key run one at a time, so `updater` must not update the same key. Among the client's
+   *   other writes to the key, an update takes its place when `updater` returns, not when you call `update`.
+   * - The key keeps its expiry or lease, unless the option `ttl` or `lease` replaces it.
+   * - A key that has expired is missing, and the next update creates a permanent one. For a counter with a time window,
+   *   pass `{ ttl: '1m', keepTtl: true }`.
+   * - Updates slow down when many clients change one key. With ten that do so constantly, one call in a hundred takes
+   *   one to three seconds.
+   *
+   * @throws RaftdbError `CONDITION_FAILED` if other clients keep changing the key until `timeoutMs` ends.
    */
   async update<Value = unknown>(
     key: string,
@@ -201,8 +290,21 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Every change of keys, in order, none twice and none left out, also over lost connections. It goes on until the caller leaves the
-   * loop or closes the client. It starts at this call, and includes the keys that this client writes before the loop.
+   * Yields every change once and in order, across reconnects, until you leave the loop, `signal` aborts or the client
+   * is closed.
+   *
+   * Without `initial` or `since`, the watch starts at this call, even before you iterate over it. So that it sees the
+   * writes that this client makes next, those writes wait until the watch has connected, for up to half of their
+   * timeout. Other clients' writes do not wait: to start at an exact point, pass a revision as `since`.
+   *
+   * One request can name 1,000 keys and prefixes, and their names and the token together can have about 15 kB. If you
+   * pass more, the client watches their common prefixes and filters the changes. The token then needs read permission
+   * for those prefixes.
+   *
+   * The loop throws if the store refuses the watch. It also throws if the client has never reached a node, and another
+   * server at that address responds with a status such as 404.
+   *
+   * @throws TypeError if `keys` or `prefixes` is passed but nothing is named, as with an empty array.
    */
   watch<Value = unknown>(options: WatchOptions = {}): AsyncGenerator<WatchEvent<Value>, void> {
     checkOptions('watch', options, [...watchNames, 'signal', 'onError']);
@@ -211,9 +313,11 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * A live copy of all keys that begin with a prefix, which is read without a request. Resolves when it is complete.
+   * Returns a cache of all keys that begin with a prefix, once it is loaded. A watch keeps it up to date, so it lags
+   * slightly behind the store, even after this client's own writes. It keeps its values during an outage. If the client
+   * has a `tokenFile` or a token function, the cache retries indefinitely, whatever the reason for a refusal.
    *
-   * @param options - `signal` also ends the copy later.
+   * @param options - Aborting `signal` later closes the cache.
    */
   async cached<Value = unknown>(prefix: string, options: CacheOptions = {}): Promise<CachedKeys<Value>> {
     requireText('A prefix', prefix);
@@ -225,7 +329,11 @@ export class RaftdbClient extends Reader {
     return CachedKeys.open<Value>(this.parts, prefix, { ...options, timeoutMs: endMs - runtime.nowMs() });
   }
 
-  /** A lease that renews itself. Keys that are written with its id go when this program dies or closes the client. */
+  /**
+   * Creates a lease, and renews it until you call `revoke()` or close the client. Keys written with
+   * `{ lease: lease.id }` are deleted when the lease ends, and the client does not write them again. A lease survives
+   * renewals that take up to 60% of its TTL.
+   */
   async lease(ttl: string, options: CallOptions = {}): Promise<HeldLease> {
     checkOptions('lease', options, callNames);
     const { signal, timeoutMs } = options;
@@ -233,10 +341,19 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Lists this program as an instance of a service, and lists it again whenever its lease or key was lost. Resolves when it is listed.
+   * Lists this program as an instance of a service, in the key `SERVICE/ID`, which is attached to a lease. It resolves
+   * once the instance is listed, and rejects if the first attempt fails.
+   *
+   * After that, the client registers again whenever the lease was lost, and within a third of the `ttl` if somebody
+   * deletes the key. If it cannot, `status` and `onError` report why. If the store refuses, for example for lack of
+   * permission, the client retries every 10 seconds.
+   *
+   * To edit the key from another program, write it with `keepTtl`. A plain `put` detaches the key from its lease, so
+   * the key is permanent until the instance attaches it again, within a third of the `ttl`. Such an edit is lost if the
+   * key is deleted, because the instance then registers again with its own value.
    *
    * @param service - A folder, such as `services/web`.
-   * @param options - `signal` also deregisters the instance later.
+   * @param options - Aborting `signal` later deregisters the instance.
    */
   async register(service: string, value: unknown, options: RegisterOptions = {}): Promise<Registration> {
     requireText('A service', service);
@@ -246,7 +363,10 @@ export class RaftdbClient extends Reader {
     return Registration.open(lifecycle, { ...options, store: this, prefix: folderOf(service), id, ttl, value });
   }
 
-  /** A live list of the instances that have called {@link register}. Resolves when it is complete, or as `whenUnreachable` says. */
+  /**
+   * Returns a live list of the instances that have called {@link register}, once it is loaded. After that, it retries
+   * indefinitely, even if the store refuses its token.
+   */
   async discover<Value = unknown>(service: string, options: DiscoverOptions = {}): Promise<Discovery<Value>> {
     requireText('A service', service);
     checkOptions('discover', options, [...callNames, 'onError', 'whenUnreachable']);
@@ -262,10 +382,16 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Runs `work` while this client holds the lock. Waits for the lock as long as `waitMs` says, and gives it back afterwards.
+   * Acquires the lock, renews it while `work` runs, and releases it. `work` gets a {@link HeldLock}.
    *
-   * @throws RaftdbError `LOCKED` if somebody else holds it until the end of `waitMs`, `LOCK_LOST` if the lock was lost before the work was
-   *   done.
+   * A call that is already waiting for the lock also waits through an outage. A call that starts during an outage fails
+   * after the client's `timeoutMs`, or after about 20 seconds if the nodes respond but have no leader.
+   *
+   * The client cannot renew the lock while the event loop is blocked. The lock is also lost if the machine is
+   * suspended, or its clock is set forward, beyond the expiry.
+   *
+   * @throws RaftdbError `LOCKED` if another client holds the lock until `waitMs` ends, or `LOCK_LOST` if the lock is
+   *   lost before the work ends.
    */
   lock<Result>(name: string, work: LockWork<Result>): Promise<Result>;
   lock<Result>(name: string, options: LockOptions, work: LockWork<Result>): Promise<Result>;
@@ -286,9 +412,15 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Runs `work` whenever this client leads, until `signal` aborts or the client is closed. The work should last as long as it leads: until
-   * `held.signal` aborts. Rejects if no node answers at first, and with what `work` throws while it leads, except for an outage or
-   * a full store.
+   * Takes part in a leader election, until `signal` aborts or the client is closed. It waits for the lock and runs
+   * `work`. When the work ends or the lock is lost, it waits for the lock again, so the work should last until
+   * `held.signal` aborts. It also waits while the store is full.
+   *
+   * The returned promise has a `status` property. It rejects only in these cases:
+   *
+   * - No node responds to the first request.
+   * - The store refuses the request, for example for lack of permission.
+   * - The work throws while this client is still the leader, unless the error is that of an outage or a full store.
    */
   elect(name: string, work: LockWork<unknown>): Election;
   elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Election;
@@ -308,11 +440,13 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Runs `work` at the times of a cron expression, on one of the clients that schedule this job. The schedule's state is in the store,
-   * so a run that was interrupted or missed is made up, and a failed one is retried. A run can complete twice: use its `dueAt` as the
-   * idempotency key.
+   * Runs `work` at the times of a cron expression, on one of the replicas that schedule this job. A run that was
+   * interrupted or missed is made up, and a failed one is retried. A run can complete twice, so use its `dueAt` as the
+   * idempotency key. See `docs/reference/jobs.md`.
    *
-   * The result resolves when `signal` aborts or the client is closed. It never rejects, because the job outlasts every error.
+   * The returned promise has the `status` of an election, and resolves when `signal` aborts or the client is closed. It
+   * never rejects: the job outlasts all errors of the store, including an outage at startup and refusals such as that
+   * of its token, name or `value`.
    *
    * @param name - The job's lock, and the folder of its keys. `raftctl jobs` looks under `jobs/` by default.
    * @throws TypeError at once if an option is invalid, such as the cron expression or the time zone.
@@ -322,27 +456,52 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Runs `work` with one of `limit` permits. Callers start in order of arrival, and wait as with {@link lock}. `held` is the caller's
-   * own ticket, so its fence excludes no other holder.
+   * Runs `work` with one of `limit` permits, which are granted in order of arrival. Each caller holds a lock of its own
+   * under `NAME/tickets/`, also while it waits, and starts once fewer than `limit` older tickets exist. A permit costs
+   * two writes.
    *
-   * @throws RaftdbError `LOCKED` if no permit is free at the end of `waitMs`, `LOCK_LOST` if it was lost before the work was done.
+   * - `held` is that ticket, and the store refuses its writes once it is lost. Its fence excludes no other holder.
+   * - A crashed holder or waiter keeps its place until its `ttl` ends.
+   * - A client takes eight tickets at a time. In an outage, further calls can therefore take twice the call timeout to
+   *   fail.
+   * - Nested calls of one semaphore can deadlock. `lock()` with the same name is unrelated, and excludes nobody.
+   * - Each waiter renews a lease, which counts towards the quota, and `raftctl locks` lists it. Keep to some hundred
+   *   waiters, and use the default `ttl` for that many.
+   * - A client's waiters share one watch, or read the tickets each second if the watch is refused.
+   *
+   * @throws RaftdbError `LOCKED` if no permit is free when `waitMs` ends, or `LOCK_LOST` if the permit is lost before
+   *   the work ends.
    */
   semaphore<Result>(name: string, options: SemaphoreOptions, work: LockWork<Result>): Promise<Result> {
     return runWithPermit(this.parts, name, options, work);
   }
 
-  /** Makes the store refuse values that break a JSON Schema. Present values stay, and the report names those that break it. */
+  /**
+   * Makes the store refuse values that break a JSON Schema. Existing values stay, and the report names those that break
+   * it.
+   *
+   * @param scope - Either `{ key }` or `{ prefix }`.
+   */
   async putSchema(scope: SchemaScope, schema: JsonSchema, options: SchemaOptions = {}): Promise<SchemaReport> {
     checkOptions('putSchema', options, ['nested', 'dryRun', 'after', ...callNames]);
     return new SchemaRequests(this.requester, this.keyNames).put(scope, schema, options);
   }
 
   /**
-   * As {@link putSchema}, for the Zod schema that `LiveConfig` takes. The `warnings` name the members whose rules the store cannot check.
+   * Like {@link putSchema}, for a Zod schema (4.2 or later) such as the one that `LiveConfig` takes. It needs admin
+   * permission.
    *
-   * @param scope - `{ key }` for a document, in which the store then refuses unknown and missing names. A string is the prefix of a
-   *   folder, whose keys are checked one at a time.
-   * @throws RaftdbError `SCHEMA_VIOLATION` if the stored document breaks the schema or its refinements, except with `force` or `dryRun`.
+   * With `{ key }`, the store then refuses unknown and missing fields at every depth of the document. Fields that are
+   * optional or have a default may be left out. Unknown fields are accepted only in a `z.record`, a `z.looseObject` and
+   * some intersections. The call first runs your schema, with its refinements, on the stored document.
+   *
+   * The `warnings` of the result name each field with a rule that the store cannot check on later writes, such as
+   * `.refine()` or `.trim()`. Of a `z.url()`, the store checks only that it begins with a scheme.
+   *
+   * @param scope - `{ key }` for a document. A string is the prefix of a folder, whose keys the store can check only
+   *   one at a time.
+   * @throws RaftdbError `SCHEMA_VIOLATION` if the stored document breaks the schema or its refinements, except with
+   *   `force` or `dryRun`. Nothing is published then.
    */
   async publishSchema(
     scope: SchemaScope | string,
@@ -358,28 +517,32 @@ export class RaftdbClient extends Reader {
     return publisher.publish(typeof scope === 'string' ? { prefix: scope } : scope, schema, options);
   }
 
-  /** The schemas whose key or prefix this client may read. */
+  /** Returns the schemas whose key or prefix this client may read. */
   async listSchemas(options: CallOptions = {}): Promise<AttachedSchema[]> {
     checkOptions('listSchemas', options, callNames);
     return new SchemaRequests(this.requester, this.keyNames).list(options);
   }
 
-  /** @returns Whether there was one. */
+  /** Removes the schema of a key or prefix, and returns whether there was one. */
   async deleteSchema(scope: SchemaScope, options: CallOptions = {}): Promise<boolean> {
     checkOptions('deleteSchema', options, callNames);
     return new SchemaRequests(this.requester, this.keyNames).delete(scope, options);
   }
 
-  /** The status of every watch, copy, live configuration, election and registration that is open, also of a copy that has failed. */
+  /**
+   * Returns the status of every open watch, cache, live configuration, election and registration. That includes a cache
+   * that has failed.
+   */
   backgroundStatus(): BackgroundStatus[] {
     return [...this.requester.lifecycle.loops].map(({ status }) => status);
   }
 
   /**
-   * Sends a request that has no method of its own here, such as `GET /cluster`. Bytes values in the response stay base64, and
-   * no namespace applies.
+   * Sends any request of the HTTP API, such as `GET /cluster`. The option `body` is sent as JSON. Binary values in the
+   * response stay in base64, and no namespace applies.
    *
-   * @param body - In JSON.
+   * It adds an idempotency key to writes of keys, locks, leases and schemas, and retries them, as it does every PUT,
+   * PATCH and DELETE. Any other POST whose outcome is unknown is retried only if you pass an `idempotencyKey`.
    */
   async request<Body = unknown>(
     method: Method,
@@ -392,8 +555,9 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * All keys of one revision, in the form that {@link restore} takes. `timeoutMs` limits the wait for each piece. The level `stale` gives what one
-   * node has, also without a leader.
+   * Downloads all keys at one revision, in the format that {@link restore} takes. `timeoutMs` limits how long the
+   * transfer may make no progress, not its total time. With the level `stale`, it returns what one node has, even
+   * without a leader.
    */
   async backup({ level, tokens, ...options }: BackupOptions = {}): Promise<Backup> {
     checkOptions('backup', { level, tokens, ...options }, ['level', 'tokens', ...callNames]);
@@ -409,9 +573,14 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Replaces all keys by those of a backup. `timeoutMs` limits the time in which no node responds, not that of the upload.
+   * Replaces all keys with those of a backup. `timeoutMs` limits how long the transfer may make no progress, not its
+   * total time.
    *
-   * @param open - Gives its bytes, from the beginning each time.
+   * If a node is too busy to continue but still responds at `/livez`, the client waits for it for up to 10 minutes at a
+   * time. Behind a load balancer, another node may respond there, so a restore can wait that long at a frozen node. To
+   * avoid that, restore through the nodes' own addresses.
+   *
+   * @param open - Returns the bytes of the backup, from the beginning each time that it is called.
    */
   async restore(
     open: () => AsyncIterable<Uint8Array>,
@@ -430,19 +599,19 @@ export class RaftdbClient extends Reader {
     return this.requester.json<Restored>({ ...call, idempotencyKey, usesNodeRetention: true });
   }
 
-  /** The metrics of the node that responds, in Prometheus text format. */
+  /** Returns the metrics of the node that responds, in the Prometheus text format. */
   async metrics(options: CallOptions = {}): Promise<string> {
     checkOptions('metrics', options, callNames);
     return this.requester.text({ kind: 'read', method: 'GET', path: '/metrics', ...options });
   }
 
-  /** Resolves when a node can answer requests. @throws RaftdbError if none can within `timeoutMs`. */
+  /** Resolves when a node can serve requests, and rejects if none can within `timeoutMs`. */
   async ready(options: CallOptions = {}): Promise<void> {
     checkOptions('ready', options, callNames);
     await this.requester.json({ kind: 'healthCheck', method: 'GET', path: '/readyz', ...options });
   }
 
-  /** Who holds a lock, or leads: the present holder first, then each change. */
+  /** Yields the current holder of a lock, and then each new one. It yields null when the lock is free. */
   followHolder<Value = unknown>(
     name: string,
     options: Pick<WatchOptions, 'signal' | 'onError'> = {},
@@ -452,8 +621,12 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Ends watches and cached copies, gives locks and leases back as soon as their work has ended, and closes all connections. Calls that
-   * are still under way then, and later ones, reject with `SHUTTING_DOWN`.
+   * Ends watches and caches, aborts `held.signal`, waits for the work under each lock, releases locks and leases, and
+   * closes all connections. If no release succeeds for 3 seconds, it gives up, and the remaining ones expire.
+   * Unfinished and later calls reject with `SHUTTING_DOWN`, so await your writes first.
+   *
+   * Until you call it, leases, watches and caches keep the process alive, and so can the probes of a failed node for
+   * some seconds. Do not await it inside the work of a lock: each would wait for the other, with the lock held.
    */
   async close(): Promise<void> {
     await this.requester.lifecycle.close();

@@ -2,12 +2,16 @@ import type { JsonFormat } from './json-format.js';
 
 const source = Symbol('JSON text');
 
-/** A stored value as its JSON text. Parsing it would rewrite numbers and escapes, and reorder or drop members. */
+/** A stored value as its JSON text. Parsing it would rewrite numbers and escapes, and reorder or drop fields. */
 export interface RawJson {
   readonly [source]: string;
 }
 
-/** @param text - Valid JSON. The client refuses anything but `null` itself that serializes as `null`. */
+/**
+ * Wraps JSON text, so that a client with {@link exactJson} writes it unchanged: `put(key, rawJson(text))`.
+ *
+ * @param text - Valid JSON. The client refuses anything but `null` itself that serializes as `null`.
+ */
 export function rawJson(text: string): RawJson | null {
   return text === 'null' ? null : { [source]: text };
 }
@@ -16,7 +20,10 @@ export function isRawJson(value: object): value is RawJson {
   return source in value;
 }
 
-/** For the option `json`: stored values in responses stay {@link RawJson}, and are written as they are. */
+/**
+ * A format for the option `json` that does not parse values. `exactJson.stringify(value)` returns the stored text of a
+ * value that was read, and writing that value stores the same text.
+ */
 export const exactJson = { parse, stringify } satisfies JsonFormat;
 
 function parse(response: string): unknown {

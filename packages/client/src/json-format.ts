@@ -1,7 +1,7 @@
-/** How values become JSON and come back. */
+/** Converts values to and from JSON. */
 export interface JsonFormat {
-  /** Gives numbers of JavaScript for all that fit: revisions are among them. */
+  /** Must return a JavaScript number for every number that fits into one, because revisions are among them. */
   parse(text: string): unknown;
-  /** As `JSON.stringify`: undefined for what JSON cannot hold. */
+  /** Like `JSON.stringify`, it returns undefined for a value that JSON cannot represent. */
   stringify(value: unknown): string | undefined;
 }

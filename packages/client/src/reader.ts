@@ -27,7 +27,10 @@ import { Writer } from './writer.js';
 
 /** How fresh a read is. */
 export interface ReadOptions extends CallOptions {
-  /** Default: the state of the leader. `consistent`: linearizable. `stale`: some state of the node that is asked. */
+  /**
+   * By default, a read returns the leader's state, which can lag for a moment after an election. `consistent` is
+   * linearizable. `stale` returns the state of the node that responds.
+   */
   readonly level?: 'stale' | 'default' | 'consistent' | undefined;
   /** Waits until the node has this revision. */
   readonly minRevision?: number | undefined;
@@ -38,9 +41,9 @@ export interface ReadOptions extends CallOptions {
 export interface ListOptions extends ReadOptions {
   /** Begins after this key. */
   readonly after?: string | undefined;
-  /** Items of one request. */
+  /** The number of items to fetch in one request. */
   readonly pageSize?: number | undefined;
-  /** Leaves the values out. */
+  /** Omits the values. */
   readonly keysOnly?: boolean | undefined;
 }
 
@@ -50,7 +53,7 @@ export interface FolderOptions extends ListOptions {
 }
 
 export interface HistoryOptions extends CallOptions, Pick<ListOptions, 'pageSize' | 'level'> {
-  /** Only changes before this revision. */
+  /** Returns only the changes before this revision. */
   readonly before?: number | undefined;
 }
 
@@ -66,7 +69,7 @@ const listNames = [...readNames, 'after', 'pageSize', 'keysOnly'] as const;
 
 /** Adds the reads of keys and locks to the writes. */
 export class Reader extends Writer {
-  /** The value of a key; undefined if there is none. Bytes are a `Uint8Array`. */
+  /** Returns the value of a key, or undefined if it is missing. Bytes are returned as a `Uint8Array`. */
   async get<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     checkOptions('get', options, readNames);
     const { format } = this.requester;
@@ -90,14 +93,17 @@ export class Reader extends Writer {
     return (await this.getItem<Value>(key, options))?.value;
   }
 
-  /** A key with its value and revisions; undefined if there is none. */
+  /** Returns a key with its value and revisions, or undefined if it is missing. */
   async getItem<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Item<Value> | undefined> {
     checkOptions('getItem', options, readNames);
     const item = await this.readItem<Value>(this.keyNames.full(key), options, this.requester.format);
     return item && this.keyNames.relativeItem(item);
   }
 
-  /** A value as the contents of a file: bytes as they are, a string in UTF-8, and other JSON as it is stored. Undefined if there is none. */
+  /**
+   * Returns a value as the contents of a file: bytes unchanged, a string in UTF-8, and other JSON as it is stored. It
+   * returns undefined if the key is missing.
+   */
   async getRaw(key: string, options: ReadOptions = {}): Promise<Uint8Array | undefined> {
     checkOptions('getRaw', options, readNames);
     // Unlike the body of `?raw=true`, an item cannot be confused with the page of a proxy.
@@ -108,7 +114,7 @@ export class Reader extends Writer {
     return new TextEncoder().encode(unquoted(exactJson.stringify(item.value)));
   }
 
-  /** All keys that begin with a prefix, in byte order and of one revision, whatever is written meanwhile. */
+  /** Iterates over all keys that begin with a prefix, in byte order. All pages are read at one revision. */
   async *list<Value = unknown>(prefix = '', options: ListOptions = {}): AsyncGenerator<Item<Value>, void> {
     checkOptions('list', options, listNames);
     for await (const { items } of this.pages<Value>(prefix, options)) {
@@ -116,7 +122,10 @@ export class Reader extends Writer {
     }
   }
 
-  /** Like {@link list}, for the keys and folders directly under a prefix. The default delimiter is `/`. */
+  /**
+   * Like {@link list}, for one level under a prefix. It yields items, and `{ prefix }` for each folder. The default
+   * delimiter is `/`.
+   */
   async *children<Value = unknown>(
     prefix = '',
     options: FolderOptions = {},
@@ -127,7 +136,10 @@ export class Reader extends Writer {
     }
   }
 
-  /** One page of keys, and with a `delimiter` of folders. It can be short or empty: only `next` tells whether more follow. */
+  /**
+   * Returns one page as `{ items, prefixes, next, revision }`. With a `delimiter`, `prefixes` lists the folders. A page
+   * can be short or empty, so only `next` tells whether more follow.
+   */
   async page<Value = unknown>(prefix = '', options: FolderOptions = {}): Promise<FolderPage<Value>> {
     requireText('A prefix', prefix);
     checkOptions('page', options, [...listNames, 'delimiter']);
@@ -136,7 +148,7 @@ export class Reader extends Writer {
     return keyNames.relativePage(await this.readPage<Value>(keyNames.fullPrefix(prefix), { ...options, after }));
   }
 
-  /** How many keys begin with a prefix. */
+  /** Counts the keys that begin with a prefix. */
   async count(prefix = '', options: ReadOptions = {}): Promise<number> {
     requireText('A prefix', prefix);
     checkOptions('count', options, readNames);
@@ -144,7 +156,7 @@ export class Reader extends Writer {
     return (await this.read<{ count: number }>(`/key${query}`, options)).count;
   }
 
-  /** The latest changes of a key, newest first. */
+  /** Iterates over the latest changes of a key, newest first. */
   async *history<Value = unknown>(key: string, options: HistoryOptions = {}): AsyncGenerator<PastChange<Value>, void> {
     checkOptions('history', options, ['before', 'pageSize', 'level', ...callNames]);
     const full = this.keyNames.full(key);
@@ -161,7 +173,7 @@ export class Reader extends Writer {
     }
   }
 
-  /** Who holds a lock, or leads; null: nobody. */
+  /** Returns the current holder of a lock, or null if it is free. */
   async holder<Value = unknown>(name: string, options: CallOptions = {}): Promise<Holder<Value> | null> {
     checkOptions('holder', options, callNames);
     try {
@@ -174,7 +186,7 @@ export class Reader extends Writer {
     }
   }
 
-  /** The held locks with a prefix, in byte order. Needs nodes of 0.3.0 or later. */
+  /** Iterates over the held locks that begin with a prefix, in byte order. It needs nodes of 0.3.0 or later. */
   async *locks<Value = unknown>(
     prefix = '',
     options: Omit<ListOptions, 'revision' | 'keysOnly'> = {},

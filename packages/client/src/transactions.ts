@@ -1,7 +1,7 @@
 import type { Item } from '../../../src/api/answers.js';
 import type { WriteTargets } from './requests/call.js';
 
-/** About one key, or about who holds a lock. */
+/** A condition on one key, or on the holder of a lock. */
 export type TransactionCondition =
   | { readonly key: string; readonly exists: boolean }
   | { readonly key: string; readonly value: unknown; readonly is?: '=' | '!=' | undefined }
@@ -13,6 +13,7 @@ export type TransactionCondition =
 
 export type Comparison = '=' | '!=' | '<' | '>';
 
+/** One step of a transaction. */
 export type Operation =
   | {
       readonly op: 'put';

@@ -14,24 +14,30 @@ import { jsonOf } from './values/checked-json.js';
 import { explainKeepTtl, explainOlderNode, predatesBytes } from './values/older-nodes.js';
 import { transactionJson } from './values/transaction-json.js';
 
-/** How long a written key stays. Neither: for good. */
+/** When a written key expires. Without either option, it is permanent. */
 export interface Lifetime {
-  /** The key goes so long after this write: `30s`, `5m`, `12h` or `7d`. */
+  /** The time to live, counted from this write, such as `30s`, `5m`, `12h` or `7d`. */
   readonly ttl?: string | undefined;
-  /** The key goes with this lease. */
+  /** The ID of a lease. The key is deleted when that lease ends. */
   readonly lease?: string | undefined;
 }
 
-/** Under what a write of one key happens. Otherwise it fails with `CONDITION_FAILED`. */
+/** The condition of a write to one key. If it does not hold, the write fails with `CONDITION_FAILED`. */
 export interface Condition {
-  /** The key still has this `modRevision`; 0: it does not exist; `*`: it exists. */
+  /**
+   * Writes only if the key still has this revision: the `revision` of a write, or the `modRevision` of an item. Pass 0
+   * for a key that must be missing, or `*` for one that must exist.
+   */
   readonly ifRevision?: number | '*' | undefined;
-  /** The key does not exist. */
+  /** Writes only if the key does not exist. */
   readonly ifMissing?: boolean | undefined;
 }
 
 export interface PutOptions extends CallOptions, Lifetime, Condition {
-  /** An existing key keeps its expiry or lease. `ttl` or `lease` then applies only if the key is created. Needs feature level 7. */
+  /**
+   * An existing key keeps its expiry or lease. `ttl` or `lease` then applies only if the key is created. It needs
+   * feature level 7.
+   */
   readonly keepTtl?: boolean | undefined;
 }
 
@@ -72,7 +78,19 @@ export class Writer {
     protected readonly keyNames = Namespace.root,
   ) {}
 
-  /** Writes one key. A `Uint8Array` is stored as bytes, anything else as JSON. @throws RaftdbError `CONDITION_FAILED`. */
+  /**
+   * Writes one key. A `Uint8Array` or `Buffer` is stored as bytes.
+   *
+   * Any other value is converted as by `JSON.stringify`, or by your own `json` option. `toJSON` methods are called, an
+   * instance of a class is stored as its enumerable fields, and `-0` becomes `0`. Fields that are `undefined`, symbol
+   * keys and named properties of arrays are omitted.
+   *
+   * @throws TypeError if the value contains something that JSON cannot represent, and the message says where. That
+   *   applies to bytes inside an object or array, a `Map`, `Set`, `RegExp`, `Error`, `Promise`, function, symbol,
+   *   `NaN`, `Infinity`, an invalid `Date`, and `undefined` in an array. The other writes check their values in the
+   *   same way.
+   * @throws RaftdbError `CONDITION_FAILED` if `ifRevision` or `ifMissing` does not hold.
+   */
   async put(key: string, value: unknown, options: PutOptions = {}): Promise<Written> {
     checkOptions('put', options, putNames);
     // The copy keeps the caller from changing what a retry sends.
@@ -127,7 +145,8 @@ export class Writer {
   }
 
   /**
-   * Writes several keys in one atomic step: those of an object, or pairs of key and value, such as a Map.
+   * Writes several keys atomically. It takes an object, or pairs of key and value such as a `Map`, and the options
+   * `ttl` and `lease` of {@link put}.
    *
    * @throws RangeError for more than 128 keys if any value is a `Uint8Array`.
    */
@@ -166,7 +185,11 @@ export class Writer {
     return { revision };
   }
 
-  /** Deletes one key. @returns `deleted: 0` if there was none. @throws RaftdbError `CONDITION_FAILED`. */
+  /**
+   * Deletes one key. The result has `deleted: 0` if the key was missing.
+   *
+   * @throws RaftdbError `CONDITION_FAILED` if `ifRevision` or `ifMissing` does not hold.
+   */
   async delete(key: string, options: DeleteOptions = {}): Promise<Deleted> {
     checkOptions('delete', options, [...conditionNames, ...callNames]);
     const full = this.keyNames.full(key);
@@ -186,7 +209,7 @@ export class Writer {
     });
   }
 
-  /** Deletes all keys that begin with a prefix, in one atomic step. */
+  /** Deletes all keys that begin with a prefix, atomically. */
   async deletePrefix(prefix: string, options: CallOptions = {}): Promise<Deleted> {
     requireText('A prefix', prefix);
     checkOptions('deletePrefix', options, callNames);
@@ -198,7 +221,7 @@ export class Writer {
     });
   }
 
-  /** Reads and writes many keys in one atomic step, under conditions. */
+  /** Reads and writes several keys atomically, under conditions. See `docs/reference/transactions.md`. */
   async txn(transaction: Transaction, options: TransactionOptions = {}): Promise<TransactionAnswer> {
     checkOptions('txn', options, callNames);
     const full = this.keyNames.fullTransaction(transaction);

@@ -16,13 +16,15 @@ export interface Copied {
 const scanPageKeys = 5000;
 
 /**
- * Copies or moves a key or a folder. A copy has the exact value of its source, and its lease or remaining TTL.
+ * Copies or moves a key or a folder, as raftctl does. A copy has the exact value of its source, and its lease or
+ * remaining TTL.
  *
- * No concurrent write is lost: a change of a key that was read fails the transaction, and a key that is added to the source later
- * stays there.
+ * No concurrent write is lost: a change of a key that was read fails the transaction, and a key that is added to the
+ * source later stays there.
  *
- * @param store - A client with the option `json: exactJson`.
- * @throws CopyError, or the RaftdbError of a request if no step preceded it.
+ * @param store - A client with the option `json: exactJson`, so that values are copied without being parsed.
+ * @throws CopyError with a {@link CopyFailure} as its `reason`, or the `RaftdbError` of a request if no step preceded
+ *   it.
  */
 export async function copyKeys(store: Reader, request: CopyRequest): Promise<Copied> {
   if (request.prefix !== true) {

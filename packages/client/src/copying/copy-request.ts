@@ -3,7 +3,9 @@ import { utf8Length } from '../values/bytes.js';
 import { CopyError } from './copy-error.js';
 
 export interface CopyRequest {
+  /** The source key or prefix. */
   readonly from: string;
+  /** The destination key or prefix. */
   readonly to: string;
   /** `from` and `to` are prefixes, such as `app/`: one replaces the other in the name of each key. */
   readonly prefix?: boolean | undefined;
@@ -13,16 +15,19 @@ export interface CopyRequest {
   readonly overwrite?: boolean | undefined;
   /** Accepts a folder beyond {@link copyLimits}. Each step is atomic, but the whole is not. */
   readonly inSteps?: boolean | undefined;
-  /** Called after each step, with numbers of keys. */
+  /** Called after each step, with the number of keys that are done and their total. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
-  /** Called for each key once its copy is written, with the name of the copy and the item that it has replaced. */
+  /** Called for each key once its copy is written, with the name of the copy and the item that it replaced. */
   readonly onCopied?:
     ((copy: { readonly source: Item; readonly key: string; readonly replaced: Item | undefined }) => void) | undefined;
   /** Stops before the next step. A step that was sent is awaited, so that its outcome is known. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What is atomic. A transaction has 128 operations, and a move needs two for each key. A single key may exceed `bytesMax`. */
+/**
+ * The limits of an atomic step: 128 keys for a copy, 64 for a move, and 1 MiB. A transaction has 128 operations, and a
+ * move needs two for each key. A single key may exceed `bytesMax`.
+ */
 export const copyLimits = { copyKeysMax: 128, moveKeysMax: 64, bytesMax: 1_048_576 } as const;
 
 const keyBytesMax = 1024;

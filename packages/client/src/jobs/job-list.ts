@@ -17,7 +17,10 @@ export interface JobStatus extends JobRecord {
 }
 
 export interface ListJobsOptions extends CallOptions, Pick<ReadOptions, 'level'> {
-  /** Default: one hour. Choose more than the longest run takes with its retries. */
+  /**
+   * How long a run may be due without a success before its job is overdue. Choose more than the longest run takes with
+   * its retries. Default: one hour.
+   */
   readonly graceMs?: number | undefined;
   /** How many keys may begin with the prefix. Default: any number. */
   readonly keysMax?: number | undefined;
@@ -29,7 +32,8 @@ export const defaultJobPrefix = 'jobs/';
 const concurrentJobsMax = 100;
 
 /**
- * The jobs whose keys begin with a prefix, in byte order. It needs read permission for that prefix.
+ * Returns the jobs whose keys begin with a prefix, by default `jobs/`, in byte order. It needs read permission for that
+ * prefix.
  *
  * @throws RangeError if the prefix has more than `keysMax` keys.
  */

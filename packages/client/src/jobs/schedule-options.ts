@@ -9,15 +9,26 @@ import { Calendar } from './calendar.js';
 import type { JobRules } from './job-rules.js';
 
 export interface JobOptions {
-  /** Five fields, or six with the seconds first: `0 2 * * *` is every day at 2:00. */
+  /**
+   * Five fields, or six with the seconds first: `0 2 * * *` is every day at 2:00. Nest's `CronExpression` values work.
+   */
   readonly cron: string;
-  /** An IANA name, such as `UTC` or `Europe/Berlin`. It has no default, because all replicas must agree. */
+  /**
+   * An IANA name, such as `UTC` or `Europe/Berlin`. It has no default, because all replicas must agree.
+   *
+   * When the clocks change, a skipped 2:30 runs at 3:00, and a repeated one runs once. An expression with `*` or a step
+   * in its time fields follows real time instead. If the skipped hour ends at midnight, as in Greenland, a run in that
+   * hour is left out.
+   */
   readonly timeZone: string;
-  /** How often a run is attempted. An error, a crash or a lost lock costs an attempt, and a shutdown does not. Default: 3. */
+  /**
+   * How often a run is attempted. An error, a crash or a lost lock costs an attempt, and a shutdown does not. Default:
+   * 3.
+   */
   readonly attempts?: number | undefined;
   /** The pause after a failed attempt, in milliseconds. Default: 60,000. */
   readonly retryMs?: number | undefined;
-  /** No attempt starts later than this after the due time, in milliseconds. Manual runs have no deadline. Default: none. */
+  /** No attempt starts later than this after `dueAt`. Manual runs have no deadline. Default: none. */
   readonly deadlineMs?: number | undefined;
   /** How long nobody can take the job over after its replica has crashed. Default: `30s`. */
   readonly ttl?: string | undefined;
@@ -26,15 +37,21 @@ export interface JobOptions {
 }
 
 export interface ScheduleOptions extends JobOptions, LoopOption {
-  /** Ends this replica's part in the job, as `close()` does. */
+  /** Stops scheduling the job on this replica, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with the error of each failed attempt, and with each error of the store. Default: a warning, except for transient errors. */
+  /**
+   * Called with the error of each failed attempt, and with each error of the store. Without it, all but transient
+   * errors are process warnings.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 /** One attempt of a job. */
 export interface JobRun {
-  /** When the run was due, or when a manual one first started. All its attempts have the same, so use it as the idempotency key. */
+  /**
+   * When the run was due, or when a manual run first started. It is the same for all attempts, so use it as the
+   * idempotency key.
+   */
   readonly dueAt: Date;
   /** Counts from 1. An attempt that a shutdown has interrupted is repeated with the same number. */
   readonly attempt: number;
@@ -42,7 +59,10 @@ export interface JobRun {
   readonly manual: boolean;
 }
 
-/** Returning means success, also during a shutdown. Work that stops early must throw, as `held.signal.throwIfAborted()` does. */
+/**
+ * The work of a job. Returning means success, even during a shutdown. Work that stops early must throw, as
+ * `held.signal.throwIfAborted()` does.
+ */
 export type JobWork = (held: HeldLock, run: JobRun) => unknown;
 
 const optionNames = [

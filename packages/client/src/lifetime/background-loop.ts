@@ -5,25 +5,30 @@ import { callBack } from './call-back.js';
 import type { Scope } from './scope.js';
 
 /**
+ * The state of background work.
+ *
  * - `starting`: the store has not responded yet.
- * - `active`: it follows the store. A candidate is active while it leads and while it waits for another leader.
- * - `retrying`: it is behind the store because of `error`, and continues by itself.
- * - `failed`: `error` has ended it.
- * - `closed`: the program has ended it.
+ * - `active`: the work is up to date. An election is active both while it leads and while it waits.
+ * - `retrying`: the work was interrupted by `error`, and will continue by itself.
+ * - `failed`: the store has refused the work, as with `FORBIDDEN`, or your code has thrown an error. A watch then
+ *   throws, and `elect()` rejects.
+ * - `closed`: your program has ended the work.
  */
 export type BackgroundState = 'starting' | 'active' | 'retrying' | 'failed' | 'closed';
 
-/** How a watch, a copy, an election or a registration is doing. */
+/** The status of a watch, a cache, a live configuration, an election or a registration. */
 export interface BackgroundStatus {
+  /** `watch`, `copy` (a cache), `configuration`, `election` or `registration`. */
   readonly kind: BackgroundKind;
   /** The watched keys and prefixes, or the name of the lock. */
   readonly name: string;
+  /** See {@link BackgroundState}. */
   readonly state: BackgroundState;
   /** The latest error while the state is `retrying` or `failed`; otherwise null. */
   readonly error: unknown;
   /** How long the work has been behind the store, in milliseconds. 0 while it is active. */
   readonly inactiveMs: number;
-  /** Only of a live configuration that the stored values would make invalid: the keys that keep their former values. */
+  /** The keys of a live configuration that keep their previous values, because the stored ones are invalid. */
   readonly withheldKeys?: readonly string[];
 }
 
@@ -31,7 +36,7 @@ export interface BackgroundStatus {
 export type BackgroundKind = 'watch' | 'copy' | 'configuration' | 'election' | 'registration' | 'lock' | 'lease';
 
 export interface ErrorOptions {
-  /** Called with each error that interrupts or ends the work. What it throws is an uncaught error of the program. */
+  /** Called with each error that interrupts or ends the work. If it throws, that is an uncaught exception. */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 

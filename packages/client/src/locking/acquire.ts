@@ -11,17 +11,25 @@ import { LockRequest } from './lock-request.js';
 import type { Grant } from './lock-request.js';
 
 export interface HolderOptions {
-  /** How long nobody can take over after this program has died: `30s`. A pause of the program must be shorter. Default: 30s. */
+  /**
+   * The time to live of the lock, which is how long it stays held after its holder has crashed. Default: `30s`.
+   *
+   * Choose at least four times the slowest response that you expect, and more than any pause of your process. The
+   * client can lose the lock if a renewal takes more than 30% of the `ttl`: 9 seconds by default. That margin shrinks
+   * right after a slow acquisition, and if a client holds over 250 locks and leases, whose renewals then take turns. A
+   * renewal that takes four times `attemptMs` is abandoned in favor of a new one.
+   */
   readonly ttl?: string | undefined;
-  /** Shown to whoever asks who holds the lock. */
+  /** Describes the holder to other clients, as in the result of `holder()`. */
   readonly value?: unknown;
+  /** Ends the wait for the lock, or aborts `held.signal` if the work has started. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with each refusal after which the client keeps waiting: another holder, or in an election a full store. */
+  /** Called with the reason whenever the client keeps waiting: another holder, or in an election a full store. */
   readonly onWait?: ((reason: RaftdbError) => void) | undefined;
 }
 
 export interface LockOptions extends HolderOptions {
-  /** How long to wait for the lock, in milliseconds. Default: without end. 0: not at all. */
+  /** How long to wait for the lock. With 0, the call does not wait. By default, it waits indefinitely. */
   readonly waitMs?: number | undefined;
 }
 

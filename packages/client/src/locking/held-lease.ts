@@ -43,7 +43,9 @@ export class HeldLease {
   /** Why renewals fail while the client waits for its next token. */
   private refusal: string | undefined;
   private revocation: Promise<void> | null = null;
+  /** The ID to pass as the option `lease` of a write. */
   readonly id: string;
+  /** The time to live. */
   readonly ttlMs: number;
 
   /** @param sinceMs - From when its time counts at the latest, by `Runtime.nowMs()`. */
@@ -65,18 +67,18 @@ export class HeldLease {
     }, this.renewalDueMs);
   }
 
-  /** Aborts before the lease may have ended. What goes on after that may meet another holder. Reading it checks the clock. */
+  /** Aborts when the lease may have been lost, before it can expire. Reading it checks the clock. */
   get signal(): AbortSignal {
     this.checkClock();
     return this.safe.signal;
   }
 
-  /** Aborts when the lease is not renewed any more, for whatever reason. */
+  /** Aborts when the lease is not renewed any more: if it may have been lost, and after `revoke()` or `close()`. */
   get ended(): AbortSignal {
     return this.renewing.signal;
   }
 
-  /** How long the lease is still safely held without another renewal, in milliseconds. 0 once it is lost, revoked or stopped. */
+  /** How long the lease is still safely held without another renewal. It is 0 once it is lost, revoked or stopped. */
   get remainingMs(): number {
     return this.checkClock();
   }
@@ -87,9 +89,9 @@ export class HeldLease {
   }
 
   /**
-   * Ends the lease now, with all keys that were written with it.
+   * Revokes the lease, which deletes all keys that were written with it.
    *
-   * @throws RaftdbError if the store refuses that or cannot be reached. The lease then expires by itself.
+   * @throws RaftdbError if the store does not confirm the revocation. The lease then expires.
    */
   revoke(): Promise<void> {
     const { requester, ttlMs, id } = this;
@@ -105,7 +107,7 @@ export class HeldLease {
     return this.revocation;
   }
 
-  /** Lets the lease end by itself. */
+  /** Stops renewing the lease, so that it expires. */
   stop(): void {
     this.isOver = true;
     this.renewing.end();

@@ -11,10 +11,14 @@ import { HeldLease, isStale, lossError, lostError } from './held-lease.js';
 import { releaseLock, renewLock } from './lock-request.js';
 import type { Grant } from './lock-request.js';
 
-/** A lock that this client holds. What is written through it counts only while it does. */
+/**
+ * A lock that this client holds. It has the client's methods {@link put}, {@link putRaw}, {@link putMany},
+ * {@link delete}, {@link deletePrefix} and {@link txn}. These writes succeed only while the lock is held.
+ */
 export class HeldLock extends Writer {
+  /** The name of the lock. */
   readonly name: string;
-  /** A number that is larger than that of each earlier holder. Give it to other systems that compare it. */
+  /** The fencing token, which is larger than that of every earlier holder. Pass it to other systems that compare it. */
   readonly fence: number;
   private readonly work: Scope;
 
@@ -32,15 +36,15 @@ export class HeldLock extends Writer {
   }
 
   /**
-   * Aborts before the lock is released or may be lost, and when the work should end. Reading it checks the clock, so work that blocks can
-   * poll it.
+   * Aborts before the lock is released or can expire, and when the work should end. Reading it checks the clock, so a
+   * long synchronous loop can call `held.signal.throwIfAborted()` before each step.
    */
   get signal(): AbortSignal {
     this.work.checkExpiry();
     return this.work.signal;
   }
 
-  /** How long the lock is still safely held without another renewal, in milliseconds. 0 once it is lost or released. */
+  /** How long the lock is still safely held without another renewal. It is 0 once the lock is lost or released. */
   get remainingMs(): number {
     return this.lease.remainingMs;
   }

@@ -6,7 +6,10 @@ import type { LockWork } from './lock.js';
 import { SemaphoreCall } from './semaphore-call.js';
 
 export interface SemaphoreOptions extends Omit<LockOptions, 'onWait'> {
-  /** The work starts once fewer than so many earlier callers are left. Each caller applies its own limit. */
+  /**
+   * How many callers may work at a time. The store does not know the limit: if callers disagree, each applies its own,
+   * and the largest is never exceeded.
+   */
   readonly limit: number;
 }
 

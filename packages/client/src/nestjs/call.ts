@@ -41,8 +41,9 @@ const ticks = new AsyncLocalStorage<Tick>();
 const logger = new Logger('Raftdb');
 
 /**
- * Makes the callback for a job that is scheduled at run time. It calls the method as `@Cron` does: in an outage, the call is skipped or,
- * with `oncePer`, postponed. The callback logs errors instead of rejecting, because an unhandled rejection would end the process.
+ * Returns the callback for a `CronJob` that you add at run time. It calls the method as `@Cron` does: in an outage, the
+ * call is skipped or, with `oncePer`, postponed. The callback logs errors instead of rejecting, because an unhandled
+ * rejection would end the process.
  *
  * ```ts
  * registry.addCronJob('report', new CronJob(time, scheduled(this, 'sendReport'), null, true));

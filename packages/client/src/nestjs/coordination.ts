@@ -19,16 +19,18 @@ import { lacks, lifecycleOf, runMocked } from './mock-client.js';
 import { Outage } from './outage.js';
 import { shutdownError } from './shutdown-order.js';
 
-/** What has become of a key. */
+/** A change of one key. */
 export interface KeyChange<Value = unknown> {
+  /** The key that has changed. */
   readonly key: string;
-  /** Undefined: the key is gone. */
+  /** The new value, or undefined after a deletion. */
   readonly value: Value | undefined;
+  /** The revision of the change. */
   readonly revision: number;
 }
 
 export interface KeyChangeOptions {
-  /** Tells the present keys first. */
+  /** Delivers the existing keys first. */
   readonly initial?: boolean;
 }
 

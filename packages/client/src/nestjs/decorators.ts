@@ -8,7 +8,7 @@ import { metadata } from './metadata.js';
 import { wrapMethod } from './wrap-method.js';
 import type { AsyncMethodDecorator } from './wrap-method.js';
 
-/** Names a lock by the arguments of the call. */
+/** The name of a lock, or a function that derives it from the arguments of the call. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the arguments are those of the user's method
 export type LockName = string | ((...args: any[]) => string);
 
@@ -20,8 +20,15 @@ export type JobDecorator = <Method extends JobWork>(
 ) => void;
 
 /**
- * One replica calls the method at the times of a cron expression, as `RaftdbClient.schedule` does. A run that was interrupted or
- * missed is made up, and a failed one is retried. The method is not wrapped, so a direct call is an ordinary one.
+ * Runs the method on one replica at the times of a cron expression, as {@link RaftdbClient.schedule} does. The method
+ * is not wrapped, so a direct call is an ordinary one.
+ *
+ * It needs a singleton provider or controller, and no `ScheduleModule`. A request-scoped `useFactory` provider has no
+ * instance at startup, so its job is not found and never runs. A job can run as soon as all `onModuleInit` hooks have
+ * finished.
+ *
+ * The application does not start if two jobs have the same name, an option is invalid, or the method also has `@Cron`,
+ * `@Interval`, `@Timeout`, `@WithLock`, `@LeaderOnly` or a route.
  *
  * ```ts
  * @Job('jobs/report', { cron: '0 2 * * *', timeZone: 'UTC' })
@@ -34,7 +41,10 @@ export function Job(name: string, options: JobOptions): JobDecorator {
   };
 }
 
-/** The method runs under a lock: one call at a time, in all applications together. {@link heldLock} gives the lock to the method. */
+/**
+ * Runs one call of the method at a time across all replicas. The method must return a Promise, and gets its lock from
+ * {@link heldLock}. If a replica crashes, its lock expires after the option `ttl`, by default 30 seconds.
+ */
 export function WithLock(name: LockName, options: WithLockOptions = {}): AsyncMethodDecorator {
   const { ttl, oncePer } = options;
   checkTimes({ ttl, oncePer });
@@ -43,7 +53,13 @@ export function WithLock(name: LockName, options: WithLockOptions = {}): AsyncMe
   );
 }
 
-/** The method does nothing and returns undefined unless this application leads in the election `name`, in which it takes part. */
+/**
+ * Makes the replica take part in the election `name`, and runs the method only while it leads. Otherwise the method
+ * returns undefined, also in an outage and at shutdown. It must return a Promise.
+ *
+ * If the leader crashes, another replica takes over after `ttl`, by default `30s`. Choose it as for
+ * {@link LockOptions}.
+ */
 export function LeaderOnly(name: string, { ttl }: { readonly ttl?: string } = {}): AsyncMethodDecorator {
   checkTimes({ ttl });
   const election = { name, ttl };
@@ -55,8 +71,8 @@ export function LeaderOnly(name: string, { ttl }: { readonly ttl?: string } = {}
 }
 
 /**
- * The method hears of every change of the keys that begin with `prefix`, one after the other, as a {@link KeyChange}. Each application
- * hears of all changes.
+ * Calls the method with a {@link KeyChange} for every change of the keys that begin with `prefix`, one at a time. Every
+ * replica receives all changes.
  */
 export function OnKeyChange(prefix: string, options: KeyChangeOptions = {}): MethodDecorator {
   return (_target, _key, descriptor) => {

@@ -25,8 +25,8 @@ interface Holding extends LockScope {
 const current = new AsyncLocalStorage<Holding>();
 
 /**
- * The lock under which the running method was called by `@Job`, `@WithLock` or `@LeaderOnly`. What is written through it counts only while it is
- * held, and its `signal` says when to stop.
+ * Returns the lock of the running `@Job`, `@WithLock` or `@LeaderOnly` method. Write through it, and stop when its
+ * `signal` aborts.
  *
  * @throws Error outside of such a method.
  */

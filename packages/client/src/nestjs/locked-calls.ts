@@ -19,16 +19,15 @@ import { LastRunRecord } from './last-run-record.js';
 import { SharedPeriods } from './shared-periods.js';
 
 export interface WithLockOptions extends Pick<LockOptions, 'ttl' | 'waitMs'> {
-  /** What happens while somebody else holds the lock. Default: the call waits. `skip`: it returns undefined. */
+  /** What a call does while the lock is taken. With `wait` (default), it waits. With `skip`, it returns undefined. */
   readonly ifTaken?: 'wait' | 'skip';
   /**
-   * The time between two runs, in all applications together: `24h` for a nightly job. A successful run covers the calls made within 90%
-   * of this time after its own call; they return undefined. So the next run can follow right after one that had to wait.
+   * The period of a job across all replicas, such as `24h`. After a successful run, calls return undefined until 90% of
+   * the period has passed since that run was called, so the next run can follow right after one that had to wait. See
+   * `docs/reference/nest.md#run-a-job-once-per-period`.
    *
-   * A method that returns has succeeded, also during shutdown. Interrupted work must throw: `heldLock().signal.throwIfAborted()`.
-   *
-   * To run it again earlier, delete its key: `locks/nightly.done/Reports.send` for this method under the lock `locks/nightly`, or
-   * `locks/nightly/done/Reports.send` if the token covers only the lock.
+   * A method that returns has succeeded, even during a shutdown. Work that stops early must throw, as
+   * `heldLock().signal.throwIfAborted()` does.
    */
   readonly oncePer?: string;
 }

@@ -18,18 +18,31 @@ export type HealthResult<Name extends string> = Record<
 export interface HealthOptions {
   /** How long a node may take to respond, in milliseconds. Default: 2,000. */
   readonly timeoutMs?: number | undefined;
-  /** Copies, elections and live configurations that must follow the store. `all`: everything that the client has open, with its watches. */
+  /**
+   * The background work that must be up to date, such as `[flags]`: caches, elections and live configurations. `all`
+   * covers everything that the client has open, including watches.
+   *
+   * If you call `elect()` yourself, list the promise that it returns. `all` covers only elections that are still
+   * running, so it would not report one that has ended with an error.
+   */
   readonly include?: 'all' | readonly { readonly status?: BackgroundStatus | undefined }[] | undefined;
-  /** How long they may be reconnecting, in milliseconds. Default: 5,000, which outlasts the restart of a node. */
+  /**
+   * How long that work may be failing before the check is down. Default: 5,000, which outlasts the restart of a node.
+   */
   readonly graceMs?: number | undefined;
 }
 
-/** Tells `@nestjs/terminus` whether the store can be used: `() => health.isHealthy('raftdb')`. */
+/** A health indicator for `@nestjs/terminus`: `() => health.isHealthy('raftdb')`. */
 @Injectable()
 export class RaftdbHealth {
   constructor(@Inject(RaftdbClient) private readonly client: RaftdbClient) {}
 
-  /** @param options - Or `timeoutMs` alone. */
+  /**
+   * Reports `down` if no node is ready, or if the token or client certificate is refused. It does not check the token's
+   * permissions.
+   *
+   * @param options - The options, or only `timeoutMs`.
+   */
   async isHealthy<const Name extends string>(
     name: Name,
     options: number | HealthOptions = {},

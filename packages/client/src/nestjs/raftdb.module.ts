@@ -25,9 +25,9 @@ const Configurable: ConfigurableModuleCls<RaftdbModuleOptions, 'forRoot', 'creat
   ConfigurableModuleClass;
 
 /**
- * Provides {@link RaftdbClient} and {@link RaftdbHealth} to the whole application, and does what its decorators say.
+ * Provides {@link RaftdbClient} and {@link RaftdbHealth} to the whole application, and activates the decorators.
  *
- * At the end of the application it gives back locks, ends watches and closes the client. For signals that needs
+ * At shutdown, it releases locks, ends watches and closes the client. For that to happen on a signal, call
  * `app.enableShutdownHooks()`.
  */
 @Global()
@@ -56,6 +56,10 @@ export class RaftdbModule extends Configurable implements OnApplicationShutdown 
     super();
   }
 
+  /**
+   * Takes {@link ClientOptions}, or only the endpoints. The variant `forRootAsync` takes `useFactory`, or `useClass` or
+   * `useExisting` with a method `createRaftdbOptions`.
+   */
   static override forRoot(options: RaftdbModuleOptions): DynamicModule {
     warnOfSecondArgument('RaftdbModule.forRoot', arguments.length);
     return super.forRoot(options);

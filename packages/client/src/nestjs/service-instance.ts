@@ -16,9 +16,12 @@ export type ListenAddress = AddressInfo | null;
 export interface ServiceInstanceOptions extends Pick<RegisterOptions, 'id' | 'ttl' | 'onError'> {
   /** A folder, such as `services/web`. */
   readonly service: string;
-  /** What callers get, such as a URL, or a function that makes it once the application listens. */
+  /**
+   * The value that callers see, such as a URL, or a function that returns it once the application listens. The function
+   * gets the address of the HTTP server, or null if there is none or it listens on a Unix socket.
+   */
   readonly value: ((address: ListenAddress) => unknown) | object | string | number;
-  /** How long the application keeps serving after it has deregistered, until callers know that. Default: 1,000 milliseconds. */
+  /** How long the replica keeps serving after it has deregistered, so that callers can notice. Default: 1,000. */
   readonly drainDelayMs?: number | undefined;
 }
 
@@ -26,7 +29,8 @@ export interface ServiceInstanceOptions extends Pick<RegisterOptions, 'id' | 'tt
 const deregistrationMsMax = 3000;
 
 /**
- * A provider that lists the application as an instance of a service: from when it listens until before its shutdown hooks run.
+ * Returns a provider that lists the replica as an instance of a service, from when it listens until just before its
+ * shutdown hooks run.
  *
  * ```ts
  * @Module({ providers: [serviceInstance({ service: 'services/web', value: { url: process.env.URL } })] })

@@ -22,7 +22,11 @@ const CLIENT = Symbol.for('RaftdbClient of raftdb-client/nestjs');
 /** For instances that have a client but no `RaftdbModule`. */
 const standalone = new WeakMap<object, Coordination>();
 
-/** Makes `@WithLock` and `@LeaderOnly` work in an instance that was created with `new`. @param client - A client, or a mock of one. */
+/**
+ * Makes `@WithLock` and `@LeaderOnly` work in an object that was created with `new` rather than through Nest.
+ *
+ * @param client - A client, or a mock of one.
+ */
 export function attachClient<Service extends object>(instance: Service, client: object): Service {
   return Object.assign(instance, { [CLIENT]: client });
 }

@@ -3,7 +3,11 @@ import type { CachedKeys, CacheOptions } from '../watching/cached-keys.js';
 import { OutageGrace } from './outage-grace.js';
 
 export interface DiscoverOptions extends CacheOptions {
-  /** What happens if the list cannot be loaded within `timeoutMs`. `fail` (default) rejects. `empty` starts without instances, and keeps trying. */
+  /**
+   * What happens if the list cannot be loaded within `timeoutMs`. With `fail` (default), the call rejects. With
+   * `empty`, it resolves with an empty list at that time and keeps trying, as `status` and `onError` report. It still
+   * rejects if the store refuses it before then, for example for lack of permission.
+   */
   readonly whenUnreachable?: 'fail' | 'empty' | undefined;
 }
 
@@ -13,7 +17,7 @@ export interface Instance<Value = unknown> {
   readonly value: Value;
 }
 
-/** A live list of the instances of a service, which is read without a request. It keeps its last state during an outage. */
+/** A live list of the instances of a service, which is read without a request. It is kept during an outage. */
 export class Discovery<Value = unknown> {
   private list: { readonly revision: number; readonly instances: readonly Instance<Value>[] } | null = null;
 
@@ -30,7 +34,7 @@ export class Discovery<Value = unknown> {
     });
   }
 
-  /** In the order of their ids. */
+  /** The instances as `{ id, value }`, in the order of their IDs. */
   get instances(): readonly Instance<Value>[] {
     const { copy, prefix } = this;
     if (this.list?.revision !== copy.revision) {
@@ -43,25 +47,26 @@ export class Discovery<Value = unknown> {
     return this.list.instances;
   }
 
+  /** Whether the list is up to date. */
   get status(): BackgroundStatus {
     return this.copy.status;
   }
 
-  /** Each instance in turn. Undefined if there is none. */
+  /** Returns each instance in turn, or undefined if there is none. */
   pick(): Instance<Value> | undefined {
     const { instances } = this;
     this.turn += 1;
     return instances[this.turn % instances.length];
   }
 
-  /** Calls `listener` with the instances after each change. @returns How to stop that. */
+  /** Calls `listener` with the instances after each change. It returns a function that unsubscribes. */
   onChange(listener: (instances: readonly Instance<Value>[]) => void): () => void {
     return this.copy.onChange(() => {
       listener(this.instances);
     });
   }
 
-  /** The list stays as it is from now on. */
+  /** Stops updating the list. */
   close(): void {
     this.copy.close();
   }

@@ -10,9 +10,12 @@ import type { CallOptions } from '../requests/call.js';
 import { isInterruption, isStoreFull } from '../requests/verdict.js';
 
 export interface RegisterOptions extends CallOptions, ErrorOptions, LoopOption {
-  /** Unique among the instances of the service, such as the name of a pod. Default: a random one. */
+  /**
+   * A name that is unique within the service, such as that of a pod. If a later instance registers with the same ID, it
+   * takes the key over. Default: a random ID.
+   */
   readonly id?: string | undefined;
-  /** How long the instance stays listed after this program has died. Default: `10s`. */
+  /** How long the instance stays listed after this program has crashed. Default: `10s`. */
   readonly ttl?: string | undefined;
 }
 
@@ -37,7 +40,9 @@ const formerLeaseIdsMax = 100;
 
 /** An instance that this client keeps listed. */
 export class Registration {
+  /** The ID of the instance. */
   readonly id: string;
+  /** The key of the instance. */
   readonly key: string;
   private readonly scope: Scope;
   private readonly loop: BackgroundLoop;
@@ -80,15 +85,15 @@ export class Registration {
     });
   }
 
-  /** `retrying` while the instance may be missing from the list. */
+  /** The state is `retrying` while the instance may be missing from the list. */
   get status(): BackgroundStatus {
     return this.loop.status;
   }
 
   /**
-   * Changes what callers get, also when the instance is listed again later.
+   * Changes the value that callers see, also if the instance registers again later.
    *
-   * @throws RaftdbError as `put` does; `CONDITION_FAILED` if another instance has taken over the id.
+   * @throws RaftdbError as `put` does, or `CONDITION_FAILED` if another instance has taken over the ID.
    */
   async setValue(value: unknown): Promise<void> {
     await this.inSequence(async () => {
@@ -111,7 +116,11 @@ export class Registration {
     });
   }
 
-  /** Removes the instance for good. @throws RaftdbError if the store does not confirm that. The instance then expires after its `ttl`. */
+  /**
+   * Removes the instance at once, as closing the client does.
+   *
+   * @throws RaftdbError if the store does not confirm the removal. The instance then expires after its `ttl`.
+   */
   async deregister(): Promise<void> {
     this.scope.end();
     await Promise.all([this.revoke(), this.ended]);

@@ -5,11 +5,11 @@ import { utf8Length } from '../values/bytes.js';
 import { rulesOf } from './kinds.js';
 import type { Kind } from './kinds.js';
 
-/** Limits of one call. */
+/** The limits of one call. */
 export interface CallOptions {
-  /** Ends the call. It rejects with the reason of the signal; a write may have happened. */
+  /** Aborts the call or iterator, which rejects with the signal's reason. A write may still take effect. */
   readonly signal?: AbortSignal | undefined;
-  /** How long the call may take, with all attempts and the wait for a connection, in milliseconds. */
+  /** The time limit, with all retries and the wait for a connection. Default: the client's `timeoutMs`. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -78,17 +78,19 @@ export interface Operation {
 
 /** What happened to one attempt of a request, for logs and metrics. */
 export interface AttemptReport {
+  /** The HTTP method. */
   readonly method: string;
-  /** First part of the path, such as `key`: no key is in it. */
+  /** The first segment of the path, such as `key`. It never contains the name of a key. */
   readonly route: string;
-  /** Address of the node. */
+  /** The address of the node. */
   readonly endpoint: string;
-  /** From 1. */
+  /** The number of the attempt, counting from 1. */
   readonly attempt: number;
-  /** HTTP status; null: there was no response. */
+  /** The HTTP status, or null if there was no response. */
   readonly status: number | null;
-  /** Code of the error; null: there was none. */
+  /** The error code, or null if there was no error. */
   readonly code: string | null;
+  /** The duration of the attempt, in milliseconds. */
   readonly ms: number;
 }
 

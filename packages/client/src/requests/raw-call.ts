@@ -4,7 +4,10 @@ import type { Kind } from './kinds.js';
 import type { Requester } from './requester.js';
 
 export interface RetryOptions extends CallOptions {
-  /** Makes repeated calls take effect once, also from other processes, if all reach the cluster within its `--idempotency-retention-ms`. */
+  /**
+   * Makes repeated calls take effect once, also from other processes, if all reach the cluster within its
+   * `--idempotency-retention-ms`.
+   */
   readonly idempotencyKey?: string | undefined;
 }
 

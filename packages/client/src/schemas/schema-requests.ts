@@ -6,9 +6,9 @@ import type { Requester } from '../requests/requester.js';
 import { jsonOf } from '../values/checked-json.js';
 
 export interface PublishOptions extends CallOptions {
-  /** Only checks the present values. */
+  /** Only checks the stored values, and returns the `violations`. */
   readonly dryRun?: boolean | undefined;
-  /** In a dry run: the `next` of the report to continue. */
+  /** Continues a dry run. Pass the `next` of the previous report. */
   readonly after?: string | undefined;
 }
 

@@ -14,8 +14,10 @@ export interface TestServerOptions {
 }
 
 /**
- * A server for the tests of a program, in its process: raftdb itself without disk and ports, empty at first. It runs in real time, also
- * under fake timers.
+ * Runs raftdb inside the test's process, without disk or ports.
+ *
+ * The fake timers of Jest or Vitest do not affect the server, which keeps running in real time. They do affect the
+ * client, so advance them if your test needs the client to renew a lock or retry a request.
  *
  * ```js
  * const server = await TestServer.start();
@@ -27,13 +29,14 @@ export class TestServer {
 
   private constructor(private readonly node: InMemoryNode) {}
 
+  /** Starts an empty server. */
   static async start(): Promise<TestServer> {
     const server = new TestServer(await InMemoryNode.start());
     await untilHistoryIsKept(server.options());
     return server;
   }
 
-  /** What a client needs to speak to this server. Each client takes options of its own. */
+  /** Returns the options for a client of this server. Call it again for each client. */
   options(): TestServerOptions {
     return {
       endpoints: 'http://localhost',
@@ -44,8 +47,9 @@ export class TestServer {
   }
 
   /**
-   * Lets time pass at once, as if all clients were suspended meanwhile. Keys, leases and locks that expire in that time are gone when
-   * this resolves. The signals of their holders abort first, during the call.
+   * Advances the time as if all clients had been suspended for that long, so nothing is renewed meanwhile. Keys, leases
+   * and locks with a shorter TTL have expired when it resolves, and the signals of their holders abort before they do.
+   * Writes in progress do not expire.
    */
   async skip(ms: number): Promise<void> {
     if (ms === Infinity) {
@@ -56,6 +60,7 @@ export class TestServer {
     await this.node.skip(wholeMs);
   }
 
+  /** Stops the server. */
   async stop(): Promise<void> {
     await this.node.stop();
   }

@@ -67,12 +67,13 @@ export function withAbortSignals(transport: Transport): ScopedTransport {
   };
 }
 
-/** Certificates in PEM form. */
+/** The contents of PEM files. */
 export interface TlsOptions {
-  /** Of the authority that signed the certificates of the nodes, if it is not a public one. */
+  /** The certificate of the CA that signed the nodes' certificates, if it is not a public one. */
   readonly ca?: string | Uint8Array;
-  /** The certificate of this client and its key, where the nodes ask for one. */
+  /** The client certificate, if the nodes require one. */
   readonly cert?: string | Uint8Array;
+  /** The private key of the client certificate. */
   readonly key?: string | Uint8Array;
 }
 

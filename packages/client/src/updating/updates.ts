@@ -14,7 +14,7 @@ export interface UpdateOptions extends CallOptions, Lifetime {
   readonly keepTtl?: boolean | undefined;
 }
 
-/** Makes the next value of a key from the present one. Undefined is a missing key, and as the result leaves the key as it is. */
+/** Returns the next value of a key. A missing key is `undefined`, and returning `undefined` leaves the key as it is. */
 export type Updater<Value> = (value: Value | undefined) => Value | undefined | Promise<Value | undefined>;
 
 export interface Updated<Value> extends Written {

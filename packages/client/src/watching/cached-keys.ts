@@ -25,7 +25,7 @@ export interface FilterContext<Value> {
   readonly apply: (event: WatchEvent<Value>) => void;
 }
 
-/** A live copy of some keys, which is read without a request. */
+/** A cache of the keys under a prefix, which is read without a request. */
 export class CachedKeys<Value = unknown> extends WatchCache<Value> {
   private readonly listeners = new Set<(keys: readonly string[]) => void>();
   private events: EventFilter<Value> | undefined;
@@ -76,7 +76,7 @@ export class CachedKeys<Value = unknown> extends WatchCache<Value> {
     }
   }
 
-  /** Why the copy has stopped following the store for good; null: it follows, or is reconnecting. */
+  /** The error that has ended the updates permanently. It is null while the cache is up to date or reconnecting. */
   get error(): unknown {
     const { state, error } = this.status;
     if (state === 'failed') {
@@ -85,11 +85,15 @@ export class CachedKeys<Value = unknown> extends WatchCache<Value> {
     return state === 'closed' ? this.scope.reason : null;
   }
 
+  /** Whether the cache is up to date. */
   get status(): BackgroundStatus {
     return this.loop.status;
   }
 
-  /** Calls `listener` with the keys that have changed. What it throws is an uncaught error of the program. @returns How to stop that. */
+  /**
+   * Calls `listener` with the keys that have changed, and returns a function that unsubscribes. If the listener throws,
+   * that is an uncaught exception.
+   */
   onChange(listener: (keys: readonly string[]) => void): () => void {
     this.listeners.add(listener);
     return () => {
@@ -97,7 +101,7 @@ export class CachedKeys<Value = unknown> extends WatchCache<Value> {
     };
   }
 
-  /** The copy stays as it is from now on. */
+  /** Stops updating the cache. */
   close(): void {
     this.scope.end();
   }

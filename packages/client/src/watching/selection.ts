@@ -8,8 +8,9 @@ const partsMax = 1000;
 const shortenedPart = 3 / 4;
 
 export interface Selected {
+  /** The keys to watch. */
   readonly keys?: string | readonly string[] | undefined;
-  /** Omit both `keys` and `prefixes` to watch all keys. */
+  /** The prefixes to watch. Omit both `keys` and `prefixes` to watch all keys. */
   readonly prefixes?: string | readonly string[] | undefined;
 }
 

@@ -22,27 +22,32 @@ export class WatchCache<Value = unknown> {
     return this.runtime.nowMs() - this.confirmedMs;
   }
 
+  /** The number of keys. */
   get size(): number {
     return this.items.size;
   }
 
+  /** Returns the value of a key, or undefined if it is missing. */
   get(key: string): Value | undefined {
     return this.items.get(key)?.value;
   }
 
+  /** Returns a key with its value and revisions, or undefined if it is missing. */
   getItem(key: string): Item<Value> | undefined {
     return this.items.get(key);
   }
 
+  /** Returns whether the key exists. */
   has(key: string): boolean {
     return this.items.has(key);
   }
 
+  /** Iterates over the keys, in no particular order. */
   keys(): IterableIterator<string> {
     return this.items.keys();
   }
 
-  /** All keys with their values, in no particular order. */
+  /** Iterates over the keys with their values, in no particular order. */
   *entries(): Generator<[key: string, value: Value], void> {
     for (const [key, { value }] of this.items) {
       yield [key, value];

@@ -9,13 +9,14 @@ import { selectionOf } from './selection.js';
 import type { Selected, Selection } from './selection.js';
 
 /**
- * What a watch tells.
+ * An event of a watch. Changes are missed only if the loop falls so far behind that they have left the store's history,
+ * or if the cluster was restored or rebuilt.
  *
- * - `change`: all changes of one revision that were asked for.
- * - `present`: the keys as they are at this revision. It comes first with `initial`, and again where changes were missed: the program
- *   was away for longer than the store remembers, the data were restored, or another cluster responds.
- * - `gone`: without `initial`, changes were missed. All after this revision follow, so read the keys anew when you get it.
- * - `progress`: nothing has happened up to this revision. Only with `progress`.
+ * - `change`: all watched changes of one revision.
+ * - `present`: the keys as they are at this revision. With `initial`, it comes first, and again if changes were missed.
+ * - `gone`: changes were missed by a watch without `initial`. All changes after this revision follow, so read the keys
+ *   again.
+ * - `progress`: nothing has changed up to this revision. It is sent only with the option `progress`.
  */
 export type WatchEvent<Value = unknown> =
   | { readonly type: 'change'; readonly revision: number; readonly changes: readonly Change<Value>[] }
@@ -23,13 +24,15 @@ export type WatchEvent<Value = unknown> =
   | { readonly type: 'gone' | 'progress'; readonly revision: number };
 
 export interface WatchOptions extends Selected, Omit<CallOptions, 'timeoutMs'>, ErrorOptions, LoopOption {
-  /** Begins after this revision. Default: now. */
+  /** Begins after this revision. Default: the current one. */
   readonly since?: number | undefined;
-  /** Tells the present keys first. */
+  /** Begins with a `present` event, which contains the existing keys. */
   readonly initial?: boolean | undefined;
-  /** Adds the former value to each change. */
+  /** Adds the previous value to each change. */
   readonly previous?: boolean | undefined;
+  /** Omits the values. */
   readonly keysOnly?: boolean | undefined;
+  /** Also yields `progress` events. */
   readonly progress?: boolean | undefined;
   /** Called before the first event of another cluster, whose revisions cannot be compared with the earlier ones. @internal */
   readonly onOtherCluster?: (() => void) | undefined;

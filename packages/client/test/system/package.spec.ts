@@ -32,7 +32,7 @@ it('is one package without scripts or dependencies', async () => {
   const packages = (await readdir(join(folder, 'node_modules'))).filter((name) => !name.startsWith('.'));
   expect(packages).toEqual(['raftdb-client']);
   const files = await readdir(join(folder, 'node_modules/raftdb-client'));
-  expect(files.sort()).toEqual(['LICENSE', 'README.md', 'dist', 'package.json']);
+  expect(files.sort()).toEqual(['API.md', 'LICENSE', 'README.md', 'dist', 'package.json']);
   expect(await readFile(join(folder, 'node_modules/raftdb-client/dist/licences.txt'), 'utf8')).toMatch(/^croner /m);
 });
 

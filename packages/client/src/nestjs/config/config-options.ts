@@ -3,42 +3,59 @@ import type { StandardSchema } from '../../schemas/standard-schema.js';
 /** Checks values and returns them in their final form, or throws. */
 export type Schema<Values> = StandardSchema<Values> | ((value: unknown) => Values | Promise<Values>);
 
+/**
+ * The options of {@link storedConfig} for a folder of keys. All but `prefix` also apply to a document, and to
+ * {@link LiveConfig}.
+ */
 export interface StoredConfigOptions<Values> {
-  /** Ends with a slash. The keys below it make the values: `config/db/port` is `db.port` with the prefix `config/`. */
+  /** The folder, which ends with a slash. With the prefix `config/`, the key `config/db/port` becomes `db.port`. */
   readonly prefix: string;
+  /** A schema of Zod, Valibot or ArkType, or a function that returns the values or throws. It may be asynchronous. */
   readonly schema?: Schema<Values> | undefined;
   /**
-   * What happens if no node answers at the start.
+   * What the application does if no node responds at startup.
    *
-   * - `fail` (default): the application does not start.
-   * - `wait`: it starts when one answers.
-   * - `empty`: it starts without values, or with the defaults of the schema.
-   * - `copy`: it starts with the last known values, from `copyFile`.
+   * - `fail` (default): it does not start.
+   * - `wait`: it starts once a node responds.
+   * - `empty`: it starts without stored values, so the schema's defaults apply.
+   * - `copy`: it starts with the values in `copyFile`.
+   *
+   * A store that responds with a rate limit or with `OVERLOADED` is reachable. With any setting but `fail`, the
+   * application then waits for the stored values.
    */
   readonly whenUnreachable?: 'fail' | 'wait' | 'empty' | 'copy' | undefined;
   /**
-   * What happens if the stored values are invalid at the start, or the document was deleted.
+   * What the application does if the stored values are invalid at startup, or the document was deleted.
    *
-   * - `fallback` (default): the application starts with the last valid values, and logs an error.
+   * - `fallback` (default): it starts with the last valid values, and logs an error.
    * - `fail`: it does not start.
    */
   readonly whenInvalid?: 'fallback' | 'fail' | undefined;
-  /** Where the last valid values are kept, readable for the user of the program alone. They also replace invalid ones at the start. */
+  /**
+   * A file that keeps the last valid values, unencrypted and readable only by its owner. They also replace invalid
+   * values at startup. Use a separate file for each key. A Kubernetes `emptyDir` lasts only as long as its pod.
+   */
   readonly copyFile?: string | undefined;
-  /** How long a node may take to answer at the start, in milliseconds. */
+  /** How long a node may take to respond at startup. */
   readonly timeoutMs?: number | undefined;
 }
 
+/** The options of {@link LiveConfig} for a folder of keys. */
 export interface LiveConfigOptions<Values> extends StoredConfigOptions<Values> {
-  /** Called with each error that keeps the values from following the store, also with a failed validation. */
+  /** Called when the stored values are invalid or cannot be watched. */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
+/** The options of {@link storedConfig} for a document. */
 export interface StoredDocumentOptions<Values> extends Omit<StoredConfigOptions<Values>, 'prefix'> {
-  /** Holds the values as one JSON document. If that is invalid or deleted at the start, its last ten versions are tried. */
+  /**
+   * The key that holds the values as one JSON document. If that is invalid or deleted at startup, its last ten changes
+   * are searched for a valid version.
+   */
   readonly key: string;
 }
 
+/** The options of {@link LiveConfig} for a document. */
 export interface LiveDocumentOptions<Values>
   extends StoredDocumentOptions<Values>, Pick<LiveConfigOptions<Values>, 'onError'> {}
 

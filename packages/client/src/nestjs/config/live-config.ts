@@ -23,7 +23,7 @@ type LiveOptions<Values> = LiveDocumentOptions<Values> | LiveConfigOptions<Value
 type ConstructorOptions<Values> = LiveDocumentOptions<Values> & LiveConfigOptions<Values>;
 
 /**
- * Values that change while the application runs. Make a class of your own, and provide it:
+ * A configuration that changes while the application runs. Extend this class, and provide the subclass:
  *
  * ```ts
  * export class Flags extends LiveConfig<{ newCheckout?: boolean }> {}
@@ -31,8 +31,8 @@ type ConstructorOptions<Values> = LiveDocumentOptions<Values> & LiveConfigOption
  * @Module({ providers: [Flags.provide({ key: 'config/flags' })] })
  * ```
  *
- * A write that does not fit the schema is logged and withheld. So is the deletion of a document. With a `prefix`, writes to other
- * keys still arrive.
+ * A write that breaks the schema is logged and ignored, and so is the deletion of a document. With a `prefix`, writes
+ * to other keys still apply.
  */
 export class LiveConfig<Values extends object> {
   // Programs extend this class, and names with # cannot collide with those of their members.
@@ -81,7 +81,10 @@ export class LiveConfig<Values extends object> {
     }
   }
 
-  /** A provider of this class, which is ready when the application starts. It uses the client of the RaftdbModule. */
+  /**
+   * Returns a provider of this class, which is loaded when the application starts. It uses the client of
+   * `RaftdbModule`, and takes {@link LiveDocumentOptions} or {@link LiveConfigOptions}.
+   */
   static provide<Values extends object, Config extends LiveConfig<Values>>(
     this: new (client: RaftdbClient, options: ConstructorOptions<Values>, start: StartValues<Values>) => Config,
     options: LiveOptions<Values>,
@@ -94,22 +97,31 @@ export class LiveConfig<Values extends object> {
     };
   }
 
-  /** The present values. Ask for them each time that you need them. */
+  /** The current values. Read this property each time that you need them. */
   get values(): Values {
     return this.#state.values;
   }
 
-  /** Milliseconds since a node last confirmed the values. Infinity: no node has answered since the start. */
+  /**
+   * The time since a node last confirmed that the values are current. It is `Infinity` if no node has responded since
+   * startup.
+   */
   get ageMs(): number {
     return this.#scope.runtime.nowMs() - this.#confirmedMs;
   }
 
-  /** `retrying` while the watch is interrupted or refused, while it has `withheldKeys`, and while the values lag behind the watch. */
+  /**
+   * The state is `retrying` while the watch is interrupted or refused, while the stored values are invalid, and while
+   * changes have been waiting for validation for more than a second.
+   */
   get status(): BackgroundStatus {
     return this.#loop.status;
   }
 
-  /** Calls `listener` with the new values after a change. Changes in quick succession may share a call. @returns How to stop that. */
+  /**
+   * Calls `listener` with the new values after a change, and returns a function that unsubscribes. Changes in quick
+   * succession may share one call.
+   */
   onChange(listener: (values: Values) => unknown): () => void {
     this.#listeners.add(listener);
     return () => {

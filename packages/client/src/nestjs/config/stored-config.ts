@@ -242,7 +242,8 @@ function copyFileOf({ copyFile }: ConfigOptions<unknown>): string {
 }
 
 /**
- * Makes a loader for `@nestjs/config` of the values that are stored when the application starts:
+ * Returns a loader for `@nestjs/config` that reads the stored values once, at startup. It creates its own client, so it
+ * takes {@link ClientOptions} together with {@link StoredDocumentOptions} or {@link StoredConfigOptions}.
  *
  * ```ts
  * ConfigModule.forRoot({ isGlobal: true, load: [storedConfig({ endpoints: 'localhost:8091', key: 'config/shop' })] });
