@@ -14,7 +14,7 @@ guard:
 
 # Ticket from `raftctl recovery` that restarts the cluster from one survivor after quorum loss. It takes effect once.
 recovery: ''
-# Closes the services to new connections and pauses scheduled backups. See "A lost cluster" in docs/guides/incidents.md.
+# Closes the services to new connections and pauses scheduled backups. See "A lost cluster" in docs/operations/recovery-kubernetes.md.
 restoring: false
 
 image:
@@ -100,7 +100,7 @@ secure: false
 # A final `*` is dropped, so `'*'` covers all keys.
 access: []
 
-# With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/operations/tokens.md).
+# With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/operations/jwts.md).
 issuers: {}
 
 tls:
@@ -129,7 +129,7 @@ tokens:
 storage:
   # `sqlite`: a volume per node. `postgres`: a schema per node on one Postgres server.
   kind: sqlite
-  # Volume size per node: four times the data plus 512 MiB. To change it, see "Resize volumes" in docs/operations/kubernetes.md.
+  # Volume size per node: four times the data plus 512 MiB. To change it, see "Resize volumes" in docs/operations/kubernetes-operations.md.
   size: 8Gi
   # Storage class. Empty: the default class. `-`: none.
   storageClassName: ''

@@ -82,7 +82,7 @@ export function configurationPage(): string {
 
     '## Exit codes',
     '',
-    'The [last line of the output](../operations/storage.md#messages) gives the cause.',
+    'The [last line of the output](../operations/troubleshooting.md#a-node-exits) gives the cause.',
     '',
     ...[
       '- 0: graceful shutdown, `--help` or `--version`.',

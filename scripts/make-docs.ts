@@ -1,12 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { chartPage } from './chart-page.js';
-import { configurationPage } from './configuration-page.js';
-import { metricsPage } from './metrics-page.js';
+import { generatedPages } from './generated-pages.js';
 
-for (const [name, text] of [
-  ['docs/reference/settings.md', configurationPage()],
-  ['docs/reference/metrics.md', await metricsPage()],
-  ['helm/README.md', await chartPage()],
-] as const) {
-  writeFileSync(new URL(`../${name}`, import.meta.url), text);
+for (const [name, make] of Object.entries(generatedPages)) {
+  writeFileSync(new URL(`../${name}`, import.meta.url), await make());
 }

@@ -1,4 +1,4 @@
-# Runs the procedures of docs/operations/kubernetes.md on kind. The runner image provides docker, kind and kubectl.
+# Runs the manual's procedures for Kubernetes on kind. The runner image provides docker, kind and kubectl.
 name: kubernetes
 
 on:
@@ -14,8 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Version 0.5.0, from which the suite upgrades.
-  PREVIOUS_COMMIT: 0d03131ce44a7c79068ab741f9f466483edcfad2
+  # Version 0.6.0, from which the suite upgrades.
+  PREVIOUS_COMMIT: 98f06d74e3676b1ea722f03cf85b0fcf0c666735
 
 jobs:
   kind:

@@ -13,7 +13,7 @@
   labels: { severity: critical }
   annotations:
     summary: No raftdb node knows a leader
-    description: Writes fail. Check DNS and the network between the nodes first. Bring nodes back until a majority runs. If that is impossible, see "Recover from quorum loss" in docs/operations/kubernetes.md.
+    description: Writes fail. Check DNS and the network between the nodes first. Bring nodes back until a majority runs. If that is impossible, see "Which recovery" in docs/guides/incidents.md.
 - alert: RaftdbNodeMissing
   expr: count by (namespace, job) (raftdb_info{SELECTOR}) < on (namespace, job) max by (namespace, job) (sum by (namespace, job, pod) (raftdb_cluster_members{SELECTOR}))
   for: HOLD
@@ -27,7 +27,7 @@
   labels: { severity: warning }
   annotations:
     summary: One more failure would stop raftdb
-    description: The healthy voters are a bare majority. raftctl status shows the unhealthy ones.
+    description: The healthy voters are a bare majority. Repair or replace the unhealthy ones, which raftctl status shows.
 - alert: RaftdbMemberSilent
   # There is no last contact with a member that died before this leader was elected.
   expr: raftdb_peer_last_contact_seconds{SELECTOR} > 60 or (raftdb_peer_lag_entries{SELECTOR} unless raftdb_peer_last_contact_seconds{SELECTOR})
@@ -35,33 +35,33 @@
   labels: { severity: warning }
   annotations:
     summary: 'The raftdb leader has no contact with {{ $labels.peer }}'
-    description: Check its pod, machine and network. If its data is lost, see "A lost node" in docs/guides/incidents.md.
+    description: It has been silent for over a minute. Check its pod, machine and network. If its data is lost, see "Which recovery" in docs/guides/incidents.md.
 - alert: RaftdbMemberLags
   expr: raftdb_peer_lag_entries{SELECTOR} > 10000
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: '{{ $labels.peer }} lags behind the leader of raftdb by {{ $value }} entries'
-    description: Its disk, CPU or network cannot keep up with the writes.
+    description: It is over 10,000 entries behind. Unless it is joining, its disk, CPU or network cannot keep up with the writes.
 - alert: RaftdbLeaderChangesOften
   expr: max by (namespace, job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m])) > 4
   labels: { severity: warning }
   annotations:
     summary: The leader of raftdb changes often
-    description: Writes pause at each change. Check CPU, disks and network. On slow links, raise election-timeout-ms.
+    description: It has changed more than four times in 15 minutes, and writes pause at each change. Check CPU, disks and network. On slow links, raise election-timeout-ms.
 - alert: RaftdbStateDiverged
   expr: raftdb_state_divergences{SELECTOR} > 0
   labels: { severity: critical }
   annotations:
     summary: Members of raftdb have different states
-    description: A member that differs from the majority stops itself. raftctl status names it; see "Troubleshooting" in docs/operations/machines.md.
+    description: A member that differs from the majority stops itself. raftctl status names it; see "Members differ" in docs/operations/troubleshooting.md.
 - alert: RaftdbStoreNearlyFull
   expr: max by (namespace, job) (raftdb_store_used_bytes{SELECTOR} / (raftdb_store_limit_bytes{SELECTOR} > 0)) >= 0.8
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: raftdb uses at least 80% of its quota
-    description: At 100%, writes that add data are refused with 507. Delete keys or raise resources.limits.memory; see "A full store" in docs/guides/incidents.md.
+    description: At 100%, writes that add data are refused with 507. Delete keys or add memory (resources.limits.memory); see "A full store" in docs/guides/incidents.md.
 - alert: RaftdbStorageFull
   expr: raftdb_storage_full{SELECTOR} > 0
   for: 1m
@@ -89,14 +89,14 @@
   labels: { severity: warning }
   annotations:
     summary: Writes to the log of {{ $labels.pod }} are slow
-    description: The 99th percentile exceeds 500 ms. Every write waits for the disks of a majority.
+    description: The 99th percentile exceeds 500 ms. Every write waits for the disks of a majority, so look for competing I/O.
 - alert: RaftdbRequestsRefused
   expr: sum by (namespace, job, reason) (rate(raftdb_requests_refused_total{SELECTOR}[5m])) > 1
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: raftdb is refusing requests ({{ $labels.reason }})
-    description: These requests were not executed, and clients can retry them. The reason is an error code from docs/reference/api.md.
+    description: It refuses more than one a second. They were not executed, and clients can retry them. Send less, or raise the limits. The reason is an error code from docs/reference/errors.md.
 - alert: RaftdbSnapshotsFail
   expr: increase(raftdb_snapshots_failed_total{SELECTOR}[1h]) > 0
   labels: { severity: warning }
@@ -118,14 +118,14 @@
   labels: { severity: warning }
   annotations:
     summary: 'A {{ $labels.kind }} certificate of raftdb expires in {{ $value | humanizeDuration }}'
-    description: Renew it; see docs/operations/tls.md. If the files are already renewed, the log of the nodes says why they were not loaded.
+    description: Renew it; see "Renew certificates" in docs/operations/tls.md. If the files are already renewed, the log of the nodes says why they were not loaded.
 - alert: RaftdbCertificateExpired
   # Looks back, because an expired certificate also ends the scrapes.
   expr: min by (namespace, job, kind) (raftdb_certificate_expiry_timestamp_seconds{SELECTOR} or (last_over_time(raftdb_certificate_expiry_timestamp_seconds{SELECTOR}[1d]) and on (instance) up{SELECTOR} == 0)) <= time()
   labels: { severity: critical }
   annotations:
     summary: 'A {{ $labels.kind }} certificate of raftdb has expired'
-    description: New connections that depend on it fail. Renew it, or remove a retired CA from the client bundle; see docs/operations/tls.md.
+    description: New connections that depend on it fail. Renew it, or remove a retired CA from the client bundle; see "Renew certificates" in docs/operations/tls.md.
 - alert: RaftdbTokenExpiring
   expr: max by (namespace, job, token) (raftdb_token_expiry_timestamp_seconds{SELECTOR, token!~IGNORED_TOKENS}) < time() + TOKEN_DAYS * 86400
   for: HOLD
@@ -146,14 +146,14 @@
   labels: { severity: critical }
   annotations:
     summary: '{{ $labels.pod }} has no keys of the issuer {{ $labels.issuer }}'
-    description: It responds to those JWTs with status 503, and logs the reason. Check the issuer and the egress to it; see docs/operations/tokens.md.
+    description: It responds to those JWTs with status 503, and logs the reason. Check the issuer and the egress to it; see "Reach the issuer" in docs/operations/jwts.md.
 - alert: RaftdbIssuerUnreachable
   expr: raftdb_jwt_issuer_up{SELECTOR} == 0 and raftdb_jwt_issuer_has_keys{SELECTOR} == 1
   for: 15m
   labels: { severity: warning }
   annotations:
     summary: '{{ $labels.pod }} cannot reload the keys of the issuer {{ $labels.issuer }}'
-    description: It misses new and withdrawn keys, and a restart would lose the known ones. Check the issuer and the egress to it; see docs/operations/tokens.md.
+    description: It misses new and withdrawn keys, and a restart would lose the known ones. Check the issuer and the egress to it; see "Reach the issuer" in docs/operations/jwts.md.
 - alert: RaftdbClientLimited
   expr: sum by (namespace, job, token, limit) (rate(raftdb_client_refusals_total{SELECTOR}[5m])) > 0
   for: 15m

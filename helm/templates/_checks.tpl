@@ -81,7 +81,7 @@
 {{- $deployed := include "raftdb.describeClaims" (default list .spec.volumeClaimTemplates) }}
 {{- $target := include "raftdb.describeStorage" $ }}
 {{- if ne $deployed $target }}
-{{- fail (printf "storage cannot change from (%s) to (%s) in an existing StatefulSet. Keep the values, or see \"Resize volumes\" in docs/operations/kubernetes.md" $deployed $target) }}
+{{- fail (printf "storage cannot change from (%s) to (%s) in an existing StatefulSet. Keep the values, or see \"Resize volumes\" in docs/operations/kubernetes-operations.md" $deployed $target) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -22,7 +22,7 @@ RAFTDB_POSTGRES_SCHEMA_PREFERRED_SERVICE_HOST
 {{- $nodes := (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftdb.fullname" .)) }}
 {{- $mayUsePreferred := contains (include "raftdb.preferredSchemaVariable" .) (toJson (dig "spec" "template" "spec" dict $nodes)) }}
 {{- if and $mayUsePreferred (not (contains "\"RAFTDB_POSTGRES_SCHEMA\"" (toJson .Values.extraEnv))) }}
-{{- fail (printf "the image %s looks only in the schemas raftdb_POD, which may be missing or belong to another release. Set RAFTDB_POSTGRES_SCHEMA in extraEnv to %s or raftdb_$(POD_NAME), whichever the logs of the nodes name. See \"Postgres\" in docs/operations/kubernetes.md" .Values.image.tag (include "raftdb.preferredSchema" .)) }}
+{{- fail (printf "the image %s looks only in the schemas raftdb_POD, which may be missing or belong to another release. Set RAFTDB_POSTGRES_SCHEMA in extraEnv to %s or raftdb_$(POD_NAME), whichever the logs of the nodes name. See \"Postgres on Kubernetes\" in docs/operations/upgrades.md" .Values.image.tag (include "raftdb.preferredSchema" .)) }}
 {{- end }}
 {{- end }}
 {{- end }}

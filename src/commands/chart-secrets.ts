@@ -8,7 +8,8 @@ import { authorityDays, validFor } from './make-certificates.js';
 /** Only an upgrade renews a certificate, so it must outlast a release that is left alone. */
 const certificateDays = 5 * 365;
 const renewedAfterMs = 30 * 24 * 3_600_000;
-const manualSection = '"Generated secrets" in docs/operations/kubernetes.md';
+const secretsSection = '"Generated secrets" in docs/operations/kubernetes.md';
+const namesSection = '"Names that are already in use" in docs/operations/kubernetes-platforms.md';
 
 /** What the chart asks for. The strings are names of objects. */
 export interface SecretsPlan extends ChartNamespace {
@@ -91,7 +92,7 @@ async function tlsChanges({ tls, ...namespace }: SecretsPlan): Promise<Change[]>
 
 function refuseForeign({ kind, name, owner }: ChartObject, remedy: string): void {
   if (owner === 'other') {
-    throw new Error(`${kind}/${name} exists, and the chart did not create it: ${remedy}. See ${manualSection}`);
+    throw new Error(`${kind}/${name} exists, and the chart did not create it: ${remedy}. See ${namesSection}`);
   }
 }
 
@@ -108,7 +109,7 @@ async function renewedCertificate(
   if (nodes.owner !== 'none' && !isIssuedBy(authority, nodes.fields)) {
     refuseForeign(nodes, 'set tls.secretName to an unused name, or tls.existingSecret if it is meant for the nodes');
     throw new Error(
-      `secrets/${nodes.name} is from another CA than the chart's: restore the secret of that CA, or see ${manualSection}`,
+      `secrets/${nodes.name} is from another CA than the chart's: restore the secret of that CA, or see ${secretsSection}`,
     );
   }
   const leaf = nodes.fields['tls.crt'];

@@ -105,7 +105,7 @@ export const furtherSettings = {
       kind: 'text',
       form: 'issuers',
       default: null,
-      help: 'Issuers whose JWTs are credentials (docs/operations/tokens.md). Use the same on every node.',
+      help: 'Issuers whose JWTs are credentials (docs/operations/jwts.md). Use the same on every node.',
     },
     auditFile: {
       kind: 'text',

@@ -49,7 +49,7 @@ export class LossMark {
       'CORRUPT',
       `the stored data are damaged: Postgres has lost acknowledged writes in the schema ${this.schema}, as after a ` +
         `failover to a lagging standby (${mark}); return to the former primary or replace this node, and if a ` +
-        'majority is affected, run raftd recover: see "Lost writes" in docs/operations/storage.md',
+        'majority is affected, run raftd recover: see "Lost writes" in docs/operations/postgres.md',
     );
   }
 }

@@ -1,10 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { chartPage, chartValues } from '../../../scripts/chart-page.js';
-
-it('helm/README.md lists what values.yaml says (npm run docs:make writes it)', async () => {
-  expect(readFileSync('helm/README.md', 'utf8')).toBe(await chartPage());
-});
+import { chartValues } from '../../../scripts/chart-page.js';
 
 it('every value is explained by whole sentences', () => {
   for (const { path, help } of chartValues()) {

@@ -1,21 +1,16 @@
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { afterAll, beforeAll, expect } from '@jest/globals';
 import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
-import { blocksOf } from '../../support/documented-commands.js';
+import { blocksOf, readPage } from '../../support/documented-commands.js';
 import { itWith } from '../../support/optional.js';
 
 let http: HttpHarness;
 let origin: string;
-let page: string;
 let folder: string;
 
 beforeAll(async () => {
@@ -23,7 +18,6 @@ beforeAll(async () => {
   raiseLevel(http.store);
   await http.app.listen(0, '127.0.0.1');
   origin = await http.app.getUrl();
-  page = await readFile(new URL('../../../docs/reference/locks.md', import.meta.url), 'utf8');
   folder = await mkdtemp(join(tmpdir(), 'raftdb-locks-'));
 });
 
@@ -32,34 +26,8 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** The code after a heading of the page. */
-function codeUnder(heading: string, language: string): string {
-  const [, section = ''] = page.split(`## ${heading}\n`);
-  return at(at(section.split(`\`\`\`${language}\n`), 1).split('```'), 0);
-}
-
-test('the program for Node writes under its lock, and gives it back', async () => {
-  const figures = createServer((_request, response) => response.end('[1, 2]')).listen(0, '127.0.0.1');
-  await once(figures, 'listening');
-  const addresses = [
-    ['localhost:8091,localhost:8092,localhost:8093', origin],
-    ['localhost:8080', `127.0.0.1:${(figures.address() as AddressInfo).port}`],
-  ] as const;
-  const program = addresses.reduce(
-    (text, [documented, real]) => {
-      expect(text).toContain(documented);
-      return text.replace(documented, real);
-    },
-    codeUnder('A lock in Node', 'js'),
-  );
-  await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program]);
-  figures.close();
-  expect((await http.app.inject('/key/report')).json()).toEqual({ report: [1, 2] });
-  expect(http.store.read().locks.holder('locks/report')).toBeNull();
-});
-
-itWith('curl')('the script runs the job once a day', async () => {
-  const script = codeUnder('A job with curl alone', 'sh').replace('localhost:8091', new URL(origin).host);
+itWith('curl')('the example script runs the job once a day', async () => {
+  const script = readPage('examples/shell/nightly.sh').replace('localhost:8091', new URL(origin).host);
   await writeFile(join(folder, 'nightly'), '#!/bin/sh\necho done >> log\n', { mode: 0o755 });
   for (let run = 0; run < 2; run += 1) {
     await promisify(execFile)('sh', ['-c', script], { cwd: folder });

@@ -14,7 +14,7 @@ import { itWith } from '../../support/optional.js';
 
 const itWithCurl = itWith('curl');
 const run = promisify(execFile);
-const commands = commandsOf('docs/reference/api.md', 'Transactions');
+const commands = commandsOf('docs/reference/transactions.md', 'Transactions');
 
 let http: HttpHarness;
 let home: string;
@@ -34,7 +34,7 @@ afterAll(async () => {
 });
 
 itWithCurl(
-  'the transactions of docs/reference/api.md run one after the other, each with the effect that is said',
+  'the transactions of docs/reference/transactions.md run one after the other, each with the effect that is said',
   async () => {
     const answers: unknown[] = [];
     for (const command of commands) {

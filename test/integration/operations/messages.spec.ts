@@ -1,20 +1,27 @@
 import { expect, it } from '@jest/globals';
-import { page, quotedIn, storagePage, tableRows } from '../../support/operations/page.js';
+import { readPage } from '../../support/documented-commands.js';
 import { canRead, sourceTexts } from '../../support/operations/source-texts.js';
 import type { SourceText } from '../../support/operations/source-texts.js';
 
 const texts = sourceTexts();
+const page = readPage('docs/operations/troubleshooting.md');
 
 /** What the last line of a process can be. What is put behind another text is none of its own. */
 const lastLines = texts.filter(({ text, exitCode }) => exitCode !== null && / \w/.test(text) && !/^\0[;:]/.test(text));
 
-const messages = tableRows('exit', storagePage).map(([code, says = '']) => ({
+/** The rows of the table of exit codes. */
+const messages = [...page.matchAll(/^\| (\d) +\|([^|]*)\|/gm)].map(([, code, says = '']) => ({
   exitCode: Number(code),
   shown: quotedIn(says),
 }));
 
 /** Programs whose lines are quoted too. */
-const programs = ['chmod', 'curl', 'helm', 'journalctl', 'kubectl', 'npm', 'raftctl', 'raftd', 'runuser', 'systemctl'];
+const programs = ['journalctl', 'kubectl', 'npm', 'raftctl', 'raftd', 'ssh'];
+
+/** What stands between backticks, outside of blocks. */
+function quotedIn(text: string): string[] {
+  return [...text.replace(/^```.*?^```/gms, '').matchAll(/`([^`]+)`/g)].map(([, quoted = '']) => quoted);
+}
 
 /** Sentences of the program, by their form. */
 function isMessage(quoted: string): boolean {
@@ -25,7 +32,7 @@ function isMessage(quoted: string): boolean {
 const exists = (shown: string, among: readonly SourceText[] = texts): boolean =>
   among.some((text) => canRead(text, shown));
 
-it('every message of the table in docs/operations/storage.md is one of the program, and ends it with the code that is said', () => {
+it('every message of the table in docs/operations/troubleshooting.md is one of the program, and ends it with the code that is said', () => {
   expect(messages.flatMap(({ shown }) => shown).length).toBeGreaterThan(40);
   const unknown = messages.flatMap(({ exitCode, shown }) => {
     const ofCode = lastLines.filter((text) => text.exitCode === exitCode);
@@ -34,25 +41,17 @@ it('every message of the table in docs/operations/storage.md is one of the progr
   expect(unknown).toEqual([]);
 });
 
-it('the table in docs/operations/storage.md has every message that ends a node', () => {
+it('the table in docs/operations/troubleshooting.md has every message that ends a node', () => {
   const isShown = (text: SourceText): boolean =>
     messages.some(({ exitCode, shown }) => exitCode === text.exitCode && shown.some((each) => canRead(text, each)));
   expect(lastLines.length).toBeGreaterThan(30);
   expect(lastLines.filter((text) => !isShown(text))).toEqual([]);
 });
 
-it('what docs/operations/machines.md says that is seen with an exit code is in the table of docs/operations/storage.md with that code', () => {
-  const ends = tableRows('symptom').flatMap(([seen = '']) => {
-    const [, code] = /^exit (\d)/.exec(seen) ?? [];
-    return code === undefined ? [] : quotedIn(seen).map((shown) => `${code} ${shown}`);
-  });
-  expect(ends.length).toBeGreaterThan(2);
-  const known = messages.flatMap(({ exitCode, shown }) => shown.map((each) => `${exitCode} ${each}`));
-  expect(ends.filter((each) => !known.includes(each))).toEqual([]);
-});
-
 it('every sentence and every code of the program that the pages quote is one', () => {
-  const quoted = [page, storagePage].flatMap(quotedIn);
+  const quoted = ['troubleshooting', 'machines', 'sizing', 'postgres'].flatMap((name) =>
+    quotedIn(readPage(`docs/operations/${name}.md`)),
+  );
   const sentences = quoted.filter(isMessage);
   expect(sentences.length).toBeGreaterThan(40);
   // A check of /readyz is shown with its name before it.
@@ -62,7 +61,8 @@ it('every sentence and every code of the program that the pages quote is one', (
   };
   expect(sentences.filter((shown) => !exists(shown) && !isOfCheck(shown))).toEqual([]);
   const codes = quoted.filter(
-    (each) => /^[A-Z]+(_[A-Z]+)*$/.test(each) && !/^(RAFTDB_|DATA_|NODE_OPTIONS$)/.test(each),
+    (each) =>
+      /^[A-Z]+(_[A-Z]+)*$/.test(each) && !/^(RAFTDB_|DATA_|(NODE_OPTIONS|POSTGRES_URL|HADDR|RADDR)$)/.test(each),
   );
   expect(codes.length).toBeGreaterThan(3);
   expect(codes.filter((code) => !texts.some(({ text }) => text === code))).toEqual([]);

@@ -22,7 +22,7 @@ import type { Observations, Setup } from './protocol.js';
 
 const input: AsyncIterator<string, undefined> = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const { endpoints, otherUrls, ca, token } = JSON.parse((await input.next()).value ?? '') as Setup;
-const seen: Observations = { price: 0, leaderFences: [], jobFences: [], statuses: { anonymous: {}, authorized: {} } };
+const seen: Observations = { prices: [], leaderFences: [], jobFences: [], statuses: { anonymous: {}, authorized: {} } };
 
 class Flags extends LiveConfig<{ price: number }> {}
 
@@ -60,6 +60,7 @@ class AppModule {}
 Logger.overrideLogger({ log: console.error, warn: console.error, error: console.error });
 const app = await NestFactory.create(AppModule, new FastifyAdapter());
 await app.listen(0, '127.0.0.1');
+app.get(Flags).onChange(({ price }) => seen.prices.push(price));
 for (const url of [...endpoints, ...otherUrls]) {
   // A stale read needs no leader, so even a node that is still joining could serve it.
   void poll(`${url}/key/${configKey}?level=stale`, {}, seen.statuses.anonymous);
@@ -68,7 +69,6 @@ for (const url of endpoints) {
   void poll(`${url}/key/${configKey}`, { headers: { authorization: `Bearer ${token}` } }, seen.statuses.authorized);
 }
 while ((await input.next()).done !== true) {
-  seen.price = app.get(Flags).values.price;
   console.log(JSON.stringify(seen));
 }
 process.exit();

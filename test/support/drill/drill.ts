@@ -17,7 +17,8 @@ export interface Site extends Omit<Setup, 'token'> {
   /** Restores the backup into the running cluster. */
   restore(): Promise<unknown>;
   destroy(): Promise<unknown>;
-  rebuild(): Promise<unknown>;
+  /** @param flags - The current configuration file. */
+  rebuild(flags: string): Promise<unknown>;
 }
 
 /** Writes application.ts as one file, which also runs in a pod. */
@@ -49,16 +50,20 @@ export async function runDrill(site: Site): Promise<Observations> {
   );
   await setPrice(site, 1);
   const application = new Application(site, token);
+  await application.until('has started', () => true);
   await expectWorking(site, application, 2);
+  await site.raftctl('put reports/saved before');
   await site.backUp();
   // This uses up the default bump, so the fences would fall without the guide's --bump-revision.
   await site.restore();
   await expectWorking(site, application, 3);
 
   await site.destroy();
-  await site.rebuild();
-  await application.until('has the configuration of the backup', ({ price }) => price === 2);
-  const seen = await expectWorking(site, application, 4);
+  await site.rebuild('price: 4');
+  await application.until('has the current configuration', ({ prices }) => prices.at(-1) === 4);
+  const seen = await expectWorking(site, application, 5);
+  assert.deepEqual(seen.prices.slice(-3), [3, 4, 5], 'the application adopted the configuration of the backup');
+  assert.equal(await site.raftctl('get reports/saved'), 'before');
 
   for (const fences of [seen.leaderFences, seen.jobFences]) {
     assert.ok(
@@ -81,7 +86,7 @@ function setPrice(site: Site, price: number): Promise<string> {
 
 async function expectWorking(site: Site, application: Application, price: number): Promise<Observations> {
   await setPrice(site, price);
-  const before = await application.until(`sees the price ${price}`, (seen) => seen.price === price);
+  const before = await application.until(`sees the price ${price}`, ({ prices }) => prices.at(-1) === price);
   await application.until('is registered', async () => (await site.raftctl('ls services/shop/')) !== '');
   await application.until('holds its lock', async ({ leaderFences }) => {
     const locks = JSON.parse(await site.raftctl('locks locks/leader --output json')) as { fence: number }[];

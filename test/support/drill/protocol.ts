@@ -10,8 +10,8 @@ export interface Setup {
 
 /** What the application has seen so far. It prints this for every further line of input. */
 export interface Observations {
-  /** From its live configuration. */
-  price: number;
+  /** Each price that its live configuration has changed to. */
+  readonly prices: number[];
   /** Of the lock that it keeps, one for each time that it has become the leader. */
   readonly leaderFences: number[];
   /** Of the lock that it acquires over and over. */

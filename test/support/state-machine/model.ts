@@ -76,7 +76,7 @@ export class Model {
       .sort((left, right) => Buffer.compare(Buffer.from(left.key), Buffer.from(right.key)));
   }
 
-  /** As docs/operations/storage.md counts keys. */
+  /** As docs/operations/sizing.md counts keys. */
   get usedBytes(): number {
     return [...this.keys].reduce(
       (sum, [key, { value }]) => sum + 3 * Buffer.byteLength(key) + Buffer.byteLength(value) + 200,

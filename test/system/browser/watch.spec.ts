@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { at } from '../../../src/lib/assert.js';
 import { FreshBrowser, describeWithBrowser } from '../../support/browser/browser.js';
-import { blocksOf } from '../../support/documented-commands.js';
+import { readPage } from '../../support/documented-commands.js';
 import { tryPut } from '../../support/http/http-client.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
@@ -23,9 +23,9 @@ const asked: string[] = [];
 /** Makes each value unique, so that a page that has missed changes never looks current. */
 let changeCount = 0;
 
-/** The page of docs/reference/watch.md, with the nodes of the test. */
+/** The example page, with the nodes of the test. */
 function documentedPage(): string {
-  const [html = ''] = blocksOf('docs/reference/watch.md', { language: 'html', heading: 'In a web page' });
+  const html = readPage('examples/browser/watch.html');
   expect(html).toContain(documentedNodes);
   return html.replace(documentedNodes, JSON.stringify(nodes));
 }

@@ -38,10 +38,7 @@ describeWithNginx('changes behind nginx', () => {
     ['as it is by default', []],
     ['that compresses everything', ['gzip on;', 'gzip_types *;', 'gzip_min_length 0;']],
     ['that ignores what answers say', ['proxy_ignore_headers X-Accel-Buffering;', 'proxy_buffering off;']],
-    [
-      'with the lines of docs/reference/watch.md',
-      blocksOf('docs/reference/watch.md', { language: 'nginx', heading: 'Behind nginx' }),
-    ],
+    ['with the lines of docs/operations/proxies.md', blocksOf('docs/operations/proxies.md', { language: 'nginx' })],
   ])('arrive at once through one %s', async (_what, lines) => {
     const nginx = await Nginx.start(node.url, lines);
     try {

@@ -1,186 +1,194 @@
-import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { once } from 'node:events';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { startSeaweed, weed } from '../../support/seaweed.js';
-import { RetryingWriters } from '../../support/cluster/retrying-writers.js';
-import { read, readAll, tryPut } from '../../support/http/http-client.js';
-import { describeIf, hasProgram } from '../../support/optional.js';
-import type { ClusterView } from '../../support/cluster/process-cluster.js';
-import { Machines } from './machines.js';
-import type { Machine } from './machines.js';
+import type { Cluster } from '../../../src/api/cluster.js';
 import { at } from '../../../src/lib/assert.js';
-import { blocks, incidentBlocks } from '../../support/operations/page.js';
+import { blocksOf, commandsOf } from '../../support/documented-commands.js';
+import { until } from '../../support/eventually.js';
+import { describeIf, hasProgram } from '../../support/optional.js';
+import { startSeaweed, weed } from '../../support/seaweed.js';
+import { hosts, Machines, operation } from './machines.js';
 
-const bump = 1_000_000_000;
-const s3Section = 'Back up to S3';
+/** Writes until its input ends, and then prints how many writes were acknowledged. A failed write ends it with an error. */
+const writer = `import { readFileSync } from 'node:fs';
+import { RaftdbClient } from 'raftdb-client';
+const [endpoints, folder] = process.argv.slice(1);
+const tls = { ca: readFileSync(folder + '/certs/ca.crt') };
+const store = new RaftdbClient({ endpoints, tls, tokenFile: folder + '/shop-token' });
+let count = 0;
+for (process.stdin.resume(); !process.stdin.readableEnded; count += 1) await store.put('reports/load/' + count, count);
+await store.close();
+console.log(count);`;
 
-let folder: string;
-let machines: Machines;
-/** Blocks that were not run yet, in the order of the page. */
-const ahead = blocks.filter(({ section, language }) => section !== s3Section && language === 'sh');
+describeIf(hasProgram('age') && hasProgram('curl'))('the procedures for machines, on one secured cluster', () => {
+  let machines: Machines;
+  const lostNode = operation('recovery-machines', 'A lost node');
+  const [emptyDisk, newMachine, replace] = [at(lostNode, 0), at(lostNode, 1), at(lostNode, 2)];
 
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-operations-'));
-  machines = new Machines(folder);
-});
+  const view = async (): Promise<Cluster> => JSON.parse(await machines.run('raftctl status -o json')) as Cluster;
+  const voters = async (): Promise<string[]> => (await view()).members.filter(({ voter }) => voter).map(({ id }) => id);
+  /** Through one node, and with the application's token. */
+  const read = (host: string, key = 'reports/hello'): Promise<string> =>
+    machines.run(`raftctl --endpoints ${host} --token-file shop-token get ${key} --level consistent`);
 
-afterAll(async () => {
-  await machines.destroy();
-  await rm(folder, { recursive: true, force: true });
-});
-
-/** Runs the next blocks of the page, which must be all that are left of a section, or its next `count`. */
-async function follow(section: string, count = Infinity): Promise<string[]> {
-  const outputs: string[] = [];
-  for (let done = 0; done < count && ahead[0]?.section === section; done += 1) {
-    const [block] = ahead.splice(0, 1);
-    outputs.push(...(block === undefined ? [] : await machines.run(block)));
-  }
-  return outputs;
-}
-
-const host = (number: number): Machine => machines.machine(`host-${String(number).padStart(2, '0')}`);
-const view = async (machine: Machine): Promise<ClusterView> => (await machine.json('/cluster')).body as ClusterView;
-const voters = async (machine: Machine): Promise<string[]> =>
-  (await view(machine)).members.filter(({ voter }) => voter).map(({ id }) => id);
-const three = ['node01', 'node02', 'node03'];
-
-/** A machine whose power is off and whose disk is gone. */
-async function lose(machine: Machine): Promise<void> {
-  await machine.stop('SIGKILL');
-  await rm(join(machine.home, '.raftdb'), { recursive: true });
-}
-
-describeIf(hasProgram('age'))('the commands of docs/operations/machines.md, one section after the other', () => {
-  it('Install: three nodes found one cluster, which serves', async () => {
-    // What stands before the first section says where the nodes are.
-    expect(await follow('# Running on machines')).toEqual([]);
-    const outputs = await follow('Install');
-    expect(outputs).toContain('world');
-    expect(outputs.at(-1)).toMatch(/^The cluster is healthy\. It tolerates 1 node failure\.$/m);
-    expect(await voters(host(1))).toEqual(three);
-    // That section is of root alone: see service.spec.ts.
-    expect(await follow('As a service')).toEqual([]);
+  beforeAll(() => {
+    machines = new Machines();
   });
 
-  it('Size: the status shows what a node takes', async () => {
-    expect((await follow('Size')).at(-1)).toMatch(/^node01( .* [\d.]+ MiB){4}$/m);
+  afterAll(() => machines.destroy());
+
+  it('install: three nodes require TLS and a token, and an application reaches only its keys', async () => {
+    await machines.install();
+    await machines.follow(operation('machines', 'Connect an application'));
+    expect(await voters()).toEqual(hosts);
+    await machines.run('raftctl --token-file shop-token put reports/hello world');
+    expect(await read('host-03')).toBe('world');
+    await expect(read('host-03', 'payroll')).rejects.toThrow('does not allow');
+    expect(await machines.run('curl -s --cacert certs/ca.crt https://host-01:8091/key/a')).toContain('UNAUTHENTICATED');
+    expect(await machines.run('curl -s http://host-01:8091/key/reports/hello || true')).not.toContain('world');
   });
 
-  it('Upgrade: no write fails, none is lost, and leadership goes where it is sent', async () => {
-    const before = [1, 2, 3].map((number) => host(number).pid);
-    const writers = new RetryingWriters(
-      [1, 2, 3].map((number) => host(number).url),
-      2,
+  it('change a setting and upgrade: every node restarts, and no write fails or is lost', async () => {
+    const pids = (): Promise<string[]> => Promise.all(hosts.map((host) => machines.run(`ssh ${host} cat raftd.pid`)));
+    const before = await pids();
+    const args = ['--input-type=module', '--eval', writer, hosts.join(), join(machines.folder, 'admin/raftdb-admin')];
+    const child = spawn(process.execPath, args, { env: machines.env, stdio: ['pipe', 'pipe', 'inherit'] });
+    const [exit, count] = [once(child, 'exit'), text(child.stdout)];
+    try {
+      const issuers = at(blocksOf('docs/operations/jwts.md', { language: 'ini' }), 0);
+      // With keys in a file, no node calls the issuer.
+      const offline = issuers.replace('"audience"', `"keysFile": "${machines.folder}/keys.json", "audience"`);
+      const key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey.export({ format: 'jwk' });
+      await machines.run(
+        `echo '${JSON.stringify({ keys: [key] })}' > "$HOSTS/keys.json"`,
+        `cat >> raftdb.env <<'END'\n${offline}\nEND`,
+      );
+      await machines.follow(operation('machines', 'Change a setting'));
+      expect((await view()).leaderId).toBe('host-02');
+      const restarted = await pids();
+      await machines.follow(operation('machines', 'Upgrade').slice(1));
+      expect(new Set([...before, ...restarted, ...(await pids())]).size).toBe(9);
+    } finally {
+      child.stdin.end();
+    }
+    expect(await exit).toEqual([0, null]);
+    expect(Number(await count)).toBeGreaterThan(20);
+    expect(Number(await machines.run('raftctl ls reports/load/ | wc -l'))).toBe(Number(await count));
+  });
+
+  it('bind a token to the JWTs of the issuer that was added', async () => {
+    await machines.follow(operation('jwts', 'Add an issuer'));
+    expect(await machines.run('raftctl token list')).toMatch(/editors.*flags\//);
+  });
+
+  it('scale to five nodes and back to three', async () => {
+    const steps = operation('machines', 'Scale');
+    await machines.follow(steps.slice(0, 1));
+    expect(await voters()).toEqual([...hosts, 'host-04', 'host-05']);
+    expect(await read('host-05')).toBe('world');
+    await machines.follow(steps.slice(1));
+    expect(await voters()).toEqual(hosts);
+  });
+
+  it('renew the certificates', async () => {
+    await machines.follow(operation('tls', 'Renew certificates'));
+    await until(async () => (await machines.run('ssh host-01 cat log')).includes('is renewed'));
+    expect(await read('host-01')).toBe('world');
+  });
+
+  it('manage tokens, and reset the root token', async () => {
+    expect(await machines.follow(operation('tokens', 'Manage tokens'))).toContain('"billing"');
+    expect(await machines.follow(operation('tokens', 'Require tokens in a running cluster'))).toContain(
+      '"hasRootToken":true',
     );
-    await writers.successes(20);
-    const outputs = await follow('Upgrade');
-    await writers.successes(20);
-    await writers.stop();
-    expect(writers.failed).toEqual([]);
-    expect([1, 2, 3].filter((number, place) => host(number).pid === before[place])).toEqual([]);
-    expect(await readAll(host(3), writers.acknowledged, 'default')).toEqual(writers.acknowledged);
-    expect(outputs.at(-1)).toBe('node02 leads');
-    expect((await view(host(1))).leaderId).toBe('node02');
-    expect(await read(host(1), 'hello', 'consistent')).toBe('world');
+    await machines.run('cp root-token former-token');
+    await machines.follow([...operation('tokens', 'The root token'), ...operation('machines', 'Change a setting')]);
+    await expect(machines.run('raftctl --token-file former-token token list')).rejects.toThrow('ends with 4');
+    expect(await machines.run('ssh host-01 cat /etc/raftdb/raftdb.env')).not.toContain('RESET');
   });
 
-  it('Scale: to five and back to three, with all data', async () => {
-    await follow('Scale', 1);
-    expect(await voters(host(1))).toEqual([...three, 'node04', 'node05']);
-    expect(await read(host(5), 'hello', 'stale')).toBe('world');
-    await follow('Scale');
-    expect(await voters(host(1))).toEqual(three);
-    expect([host(4).pid, host(5).pid]).toEqual([null, null]);
-    expect(await tryPut(host(1), 'scaled', 'back')).toBe('acknowledged');
+  it('restore all keys', async () => {
+    await machines.run('sh backup.sh', 'raftctl put reports/hello spoilt', 'raftctl put reports/late gone');
+    await machines.follow(operation('backups', 'Restore on machines'));
+    expect(await read('host-02')).toBe('world');
+    await expect(read('host-02', 'reports/late')).rejects.toThrow('ends with 3');
   });
 
-  it('Back up: a file of all keys', async () => {
-    await follow('Back up');
-    expect(existsSync(join(folder, 'desk', 'raftdb.backup'))).toBe(true);
-  });
-
-  describeIf(hasProgram(weed, ['version']))(s3Section, () => {
-    it('a backup is uploaded, listed and restored', async () => {
+  describeIf(hasProgram(weed, ['version']))('with backups in S3', () => {
+    it('back up and restore', async () => {
       const s3 = await startSeaweed();
-      const variables = Object.entries({ ...s3.env, AWS_EC2_METADATA_DISABLED: 'true' });
-      const commands = blocks.filter(({ section }) => section === s3Section).flatMap((block) => block.lines);
-      const lines = [...variables.map(([name, value]) => `export ${name}=${value}`), ...commands];
-      const outputs = await machines.run({ section: s3Section, language: 'sh', lines }).finally(() => s3.stop());
-      expect(outputs[1]).toMatch(/raftdb-.*\.backup/);
-      expect((await view(host(1))).revision).toBeGreaterThan(bump);
+      try {
+        const variables = { ...s3.env, AWS_EC2_METADATA_DISABLED: 'true', BACKUPS: 's3://backups/raftdb' };
+        const exports = Object.entries(variables).map(([name, value]) => `echo export ${name}=${value} >> env.sh`);
+        await machines.run('cp env.sh local.sh', ...exports, '. ./env.sh', 'sh backup.sh');
+        expect(await machines.follow(operation('backups', 'Restore on machines'))).toContain('from s3://backups/');
+      } finally {
+        await s3.stop();
+        await machines.run('mv local.sh env.sh', '. ./env.sh');
+      }
     });
   });
 
-  it('Restore: into the running cluster', async () => {
-    const { revision } = await view(host(1));
-    expect(await tryPut(host(2), 'hello', 'spoilt')).toBe('acknowledged');
-    expect(await tryPut(host(2), 'late', 'gone')).toBe('acknowledged');
-    expect((await follow('Restore', 1)).at(-1)).toContain(`at revision ${revision + 2 + bump}.`);
-    for (const number of [1, 2, 3]) {
-      expect(await read(host(number), 'hello', 'consistent')).toBe('world');
-      expect(await read(host(number), 'late', 'consistent')).toBeUndefined();
-    }
+  it('replace a node whose data is damaged, and one whose machine is gone', async () => {
+    await machines.kill('host-02');
+    await machines.run(`ssh host-02 'echo damaged > /var/lib/raftdb/data/log.db && systemctl start raftd'`);
+    await until(async () => (await machines.run('ssh host-02 cat raftd.exit || true')) === '5');
+    await machines.follow([emptyDisk, replace]);
+    expect(await read('host-02')).toBe('world');
+
+    await machines.lose('host-02');
+    await machines.follow([newMachine, replace]);
+    expect(await voters()).toEqual(hosts);
+    expect(await read('host-02')).toBe('world');
   });
 
-  it('Restore: into a new cluster, which goes on by itself', async () => {
-    await follow('Restore');
-    await Promise.all([11, 12, 13].map((number) => host(number).ready()));
-    expect(await voters(host(12))).toEqual(['node11', 'node12', 'node13']);
-    expect(await read(host(13), 'hello', 'consistent')).toBe('world');
-    expect(await tryPut(host(13), 'goes', 'on')).toBe('acknowledged');
-    expect((await view(host(11))).clusterId).not.toBe((await view(host(1))).clusterId);
-    await Promise.all([11, 12, 13].map((number) => host(number).stop('SIGKILL')));
+  it('recover from quorum loss', async () => {
+    const { clusterId } = await view();
+    const steps = operation('recovery-machines', 'Quorum loss');
+    await machines.kill('host-02');
+    await machines.lose('host-03');
+    const recovery = 'raftctl --endpoints host-01 recovery -o json';
+    await until(async () => (await machines.run(recovery)).includes('"isQuorumLost":true'));
+    await machines.follow(steps.slice(0, 2));
+    await machines.run('raftctl put reports/alone served');
+    await machines.follow([emptyDisk]);
+    await machines.run('sh deploy.sh host-03');
+    await machines.follow(steps.slice(2));
+    expect(await voters()).toEqual(hosts);
+    expect((await view()).clusterId).toContain(`${String(clusterId)}.`);
+    expect([await read('host-03'), await read('host-03', 'reports/alone')]).toEqual(['world', 'served']);
   });
 
-  it('Replace a node, from the incident guide: a damaged one by itself, and one that an operator made room for', async () => {
-    const replacements = incidentBlocks('Replace a node on machines');
-    await host(2).stop('SIGKILL');
-    await writeFile(join(host(2).home, '.raftdb', 'log.db'), 'nothing of a database');
-    host(2).startAs('-id node02 -haddr host-02:8091 -raddr host-02:8089'.split(' ').concat(`${host(2).home}/.raftdb`));
-    expect(await host(2).exited()).toBe(5);
-    await host(2).stop('SIGKILL');
-    await machines.run(at(replacements, 0));
-    expect(await voters(host(1))).toEqual(three);
-    await machines.run(at(replacements, 1));
-    expect(await voters(host(2))).toEqual(three);
-    expect(await read(host(2), 'hello', 'consistent')).toBe('world');
-    // A ready node may still lag. A consistent read waits, and is served from its own state too.
-    expect(await read(host(3), 'hello', 'consistent')).toBe('world');
-  });
-
-  it('Recover from quorum loss: the survivor goes on, and the others join it', async () => {
-    const before = await view(host(1));
-    await host(2).stop('SIGKILL');
-    await lose(host(3));
-    const isLost = async (): Promise<boolean> =>
-      ((await host(1).json('/cluster/recovery')).body as { isQuorumLost: boolean }).isQuorumLost;
-    await host(1).until(isLost, 'aware of the loss');
-    expect(await tryPut(host(1), 'refused', 'x', '3s')).toBe('refused');
-    expect((await follow('Recover from quorum loss', 1)).at(-1)).toContain('raftd recover --keep node01=host-01:8091 ');
-    expect((await follow('Recover from quorum loss', 1)).join('')).toMatch(
-      /node01 is the only voter of cluster [0-9a-f]{32}\.2-/,
+  it('restore offline into a new cluster, which has the tokens again', async () => {
+    const { clusterId, revision } = await view();
+    const steps = operation('recovery-machines', 'A lost cluster');
+    await machines.lose(...hosts);
+    await machines.run(`sh deploy.sh ${hosts.join(' ')}`);
+    const FILE = await machines.run('ls "$BACKUPS"/*.backup | tail -n 1');
+    await machines.follow([...operation('recovery-machines', 'Restore offline'), at(steps, 1)], { FILE });
+    await machines.run(
+      at(steps, 2)
+        .script.replace(/--tokens\b/g, '--tokens-only')
+        .replace(/--bump-revision .*/, ''),
     );
-    await follow('Recover from quorum loss', 1);
-    expect(await tryPut(host(1), 'alone', 'served')).toBe('acknowledged');
-    expect((await follow('Recover from quorum loss')).at(-1)).toMatch(/^The cluster is healthy\..*^node01 +leader /ms);
-    expect(await voters(host(3))).toEqual(three);
-    expect((await view(host(3))).clusterId).toContain(`${before.clusterId}.`);
-    for (const key of ['hello', 'scaled', 'alone']) {
-      expect(await read(host(3), key, 'consistent')).toBeDefined();
-    }
+    await machines.follow(steps.slice(-1));
+    expect(await read('host-03', 'reports/alone')).toBe('served');
+    expect((await view()).clusterId).not.toBe(clusterId);
+    expect((await view()).revision).toBeGreaterThan(revision);
   });
 
-  it('leaves none of its blocks out', () => {
-    expect(ahead).toEqual([]);
-  });
-
-  it('and no node has stopped by itself', async () => {
-    for (const number of [1, 2, 3]) {
-      expect((await readFile(host(number).logFile, 'utf8')).includes('    at ')).toBe(false);
-      await host(number).ready();
-    }
+  it('have all been run, except those of service.spec.ts and lost-cluster.spec.ts', () => {
+    const elsewhere = [
+      ...operation('machines', 'Prepare the machines'),
+      at(operation('machines', 'Upgrade'), 0),
+      ...operation('recovery-machines', 'A lost cluster'),
+    ].map(({ script }) => script);
+    const scripts = ['machines', 'backups', 'recovery-machines', 'tls', 'tokens', 'jwts']
+      .flatMap((page) => commandsOf(`docs/operations/${page}.md`))
+      .filter((script) => !/^(helm|kubectl) /m.test(script) && !elsewhere.includes(script));
+    expect(scripts.filter((script) => !machines.followed.has(script))).toEqual([]);
   });
 });

@@ -2,11 +2,10 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { bundleApplication, runDrill } from '../../support/drill/drill.js';
-import { incidentBlocks } from '../../support/operations/page.js';
 import { describeIf, hasProgram } from '../../support/optional.js';
 import { canStartPostgres } from '../../support/postgres/postgres.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { hosts, SecuredMachines } from './secured-machines.js';
+import { hosts, Machines, operation } from './machines.js';
 
 const stops: (() => unknown)[] = [];
 
@@ -17,10 +16,10 @@ afterEach(async () => {
 });
 
 /** @returns The status of the rebuilt cluster. */
-async function drill(cluster: SecuredMachines, dropDatabase?: () => Promise<unknown>): Promise<string> {
-  stops.push(() => cluster.stop());
-  await cluster.start();
-  await cluster.follow(incidentBlocks('Save the secrets of machines'));
+async function drill(settings: readonly string[], dropDatabase?: () => Promise<unknown>): Promise<string> {
+  const cluster = new Machines();
+  stops.push(() => cluster.destroy());
+  await cluster.install(...settings);
   const file = join(cluster.folder, 'application.mjs');
   await bundleApplication(file);
   await runDrill({
@@ -28,33 +27,44 @@ async function drill(cluster: SecuredMachines, dropDatabase?: () => Promise<unkn
     otherUrls: ['https://host-01:8191'],
     ca: await cluster.run('cat certs/ca.crt'),
     startApplication: () => {
-      const child = spawn(process.execPath, [file], { env: cluster.machines.env });
+      const child = spawn(process.execPath, [file], { env: cluster.env });
       stops.push(() => child.kill());
       return child;
     },
     raftctl: (args) => cluster.run(`raftctl ${args}`),
-    backUp: () => cluster.backUp(),
-    restore: () => cluster.run('raftctl restore backups/latest --identity-file backup.key --yes'),
-    destroy: () => cluster.lose().then(dropDatabase),
-    rebuild: () => cluster.rebuild(),
+    backUp: () => cluster.run('sh backup.sh'),
+    restore: () => cluster.follow(operation('backups', 'Restore on machines')),
+    destroy: async () => {
+      await cluster.lose(...hosts);
+      await dropDatabase?.();
+      // The admin machine is lost too.
+      await cluster.run(
+        'find . -mindepth 1 ! -name backup.key ! -name secrets.tar.age -delete',
+        'unset BACKUPS RAFTDB_ENDPOINTS RAFTDB_CACERT RAFTDB_TOKEN_FILE',
+      );
+    },
+    rebuild: async (flags) => {
+      await cluster.run(`echo '${flags}' > flags.yaml`);
+      await cluster.follow(operation('recovery-machines', 'A lost cluster'));
+    },
   });
   return cluster.run('raftctl status');
 }
 
-describeIf(hasProgram('age'))('"A lost cluster" of docs/guides/incidents.md', () => {
+describeIf(hasProgram('age'))('"A lost cluster" in docs/operations/recovery-machines.md', () => {
   const healthy = /It tolerates 1 node failure.*host-01:8091/s;
 
-  it('brings a running application back, with rising fences and no anonymous read', async () => {
-    expect(await drill(new SecuredMachines())).toMatch(healthy);
+  it('brings a running application back, with rising fences, its current configuration and no anonymous read', async () => {
+    expect(await drill([])).toMatch(healthy);
   });
 
   describeIf(canStartPostgres())('with Postgres', () => {
     it('does the same', async () => {
       const server = await PostgresServer.start({ settings: [] });
       stops.push(() => server.stop());
-      const cluster = new SecuredMachines({ RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url });
-      const drop = 'DROP SCHEMA raftdb_node01, raftdb_node02, raftdb_node03 CASCADE';
-      expect(await drill(cluster, () => server.query(drop))).toMatch(healthy);
+      const settings = ['RAFTDB_STORAGE=postgres', `RAFTDB_POSTGRES_URL=${server.url}`];
+      const drop = `DROP SCHEMA ${hosts.map((host) => `"raftdb_${host}"`).join()} CASCADE`;
+      expect(await drill(settings, () => server.query(drop))).toMatch(healthy);
     });
   });
 });

@@ -1,157 +1,156 @@
 import { execFile } from 'node:child_process';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { mainFile } from '../../support/cluster/build.js';
 import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
 import { Hosts, hostsEnvironment } from '../../support/cluster/named-cluster.js';
-import { NodeProcess } from '../../support/cluster/node-process.js';
 import { shippedNode } from '../../support/cluster/shipped-node.js';
-import { programOf, runOnCopy, turnsOf } from '../../support/operations/page.js';
-import type { Block, Turn } from '../../support/operations/page.js';
+import { assertOutput, stepsOf } from '../../support/documented-commands.js';
+import type { Step } from '../../support/documented-commands.js';
+import { until } from '../../support/eventually.js';
+import { hostPrograms } from './host-programs.js';
 
-const hostsMax = 20;
+export const hosts = ['host-01', 'host-02', 'host-03'];
+const allHosts = [...hosts, 'host-04', 'host-05'];
 
-/** The command line as it is built. */
-const raftctl = fileURLToPath(new URL('../../../packages/cli/dist/raftctl.js', import.meta.url));
-
-/** A machine of the page: a home folder, an address of the loopback network, and the node that runs there. */
-export class Machine extends NodeProcess {
-  constructor(
-    name: string,
-    ip: string,
-    readonly home: string,
-    env: Readonly<Record<string, string>>,
-  ) {
-    super({ id: name, http: `${ip}:8091`, raft: `${ip}:8089`, folder: join(home, '..') }, [], [], env);
-  }
-
-  private words: readonly string[] = [];
-
-  override startAs(words: readonly string[]): void {
-    this.words = words;
-    super.startAs(words);
-  }
-
-  /** What systemd does with the node: it gets its signal, and the same arguments again. */
-  async restart(): Promise<void> {
-    if ((await this.stop('SIGTERM')) !== 0) {
-      throw new Error(`the node of ${this.id} does not stop well; see ${this.logFile}`);
-    }
-    this.startAs(this.words);
-  }
+/** The steps under a heading of a page in docs/operations. */
+export function operation(page: string, heading: string): Step[] {
+  return stepsOf(`docs/operations/${page}.md`, heading);
 }
 
 /**
- * The machines `host-01`, `host-02`, ... of the page, and one more where everything else is typed. The commands stay as they
- * are: `raftd` and `raftctl` are on the path, and the names lead to addresses of this machine.
+ * The admin machine and the hosts of docs/operations/machines.md. Commands run as they are written, except that a host's
+ * absolute paths lead into its folder. The host names resolve to loopback addresses.
  */
 export class Machines {
-  private readonly machines = new Map<string, Machine>();
-  /** The variables with which a process finds the programs and resolves the names. */
-  readonly env: Readonly<Record<string, string>>;
-  /** Lines of `export` by the machine where they were typed: they hold for its later lines, but not for its node. */
-  private readonly exports = new Map<Machine, string[]>();
+  readonly folder = mkdtempSync(join(tmpdir(), 'raftdb-machines-'));
+  /** With these variables, a process finds the programs and resolves the names. */
+  readonly env: NodeJS.ProcessEnv;
+  /** The scripts that {@link follow} has run. */
+  readonly followed = new Set<string>();
+
+  constructor() {
+    const [home, bin] = [join(this.folder, 'admin'), join(this.folder, 'bin')];
+    [home, bin].forEach((folder) => mkdirSync(folder));
+    allHosts.forEach((host) => {
+      this.prepare(host);
+    });
+    const programs = {
+      ...hostPrograms,
+      raftd: `exec '${shippedNode}' '${mainFile}' "$@"`,
+      raftctl: `exec '${shippedNode}' '${resolve('packages/cli/dist/raftctl.js')}' "$@"`,
+    };
+    for (const [name, script] of Object.entries(programs)) {
+      writeFileSync(join(bin, name), `#!/bin/sh\nset -e\n${script}\n`, { mode: 0o755 });
+    }
+    const names = new Hosts(this.folder);
+    names.set(Object.fromEntries(allHosts.map((host) => [host, addressOf(host)])));
+    writeFileSync(join(home, '.curlrc'), `noproxy = "*"\nresolve = "host-01:8091:${addressOf('host-01')}"\n`);
+    writeFileSync(join(home, 'session'), '');
+    this.env = {
+      ...environmentWithoutSettings(),
+      ...hostsEnvironment(names),
+      PATH: `${bin}:${process.env.PATH ?? ''}`,
+      HOME: home,
+      HOSTS: this.folder,
+    };
+  }
 
   /**
-   * @param folder - Of all files, also of the homes.
-   * @param nodeEnv - Settings of every node.
+   * Follows the path to production, up to the first backup.
+   *
+   * @param settings - Further lines of `raftdb.env`.
    */
-  constructor(
-    private readonly folder: string,
-    nodeEnv: Readonly<Record<string, string>> = {},
-  ) {
-    const hosts = new Hosts(folder);
-    const names = Array.from({ length: hostsMax }, (_, place) => `host-${String(place + 1).padStart(2, '0')}`);
-    hosts.set(Object.fromEntries(names.map((name, place) => [name, address(place + 1)])));
-    this.writeProgram('raftd', `exec '${shippedNode}' '${mainFile}' "$@"`);
-    this.writeProgram('raftctl', `exec '${shippedNode}' '${raftctl}' "$@"`);
-    this.writeProgram('scp', `cp "$1" "${folder}/\${2%:}/"`);
-    this.env = { ...hostsEnvironment(hosts), PATH: `${folder}/bin:${process.env.PATH ?? ''}` };
-    ['desk', ...names].forEach((name, place) => {
-      const home = join(folder, name);
-      mkdirSync(home);
-      this.machines.set(name, new Machine(name, address(place), home, { ...this.env, ...nodeEnv, HOME: home }));
-    });
+  async install(...settings: readonly string[]): Promise<void> {
+    const configuration = operation('machines', 'Configure the cluster');
+    await this.follow(configuration.slice(0, 2));
+    await this.run(...settings.map((line) => `echo '${line}' >> raftdb.env`));
+    await this.follow([
+      ...configuration.slice(2),
+      ...operation('machines', 'Start the nodes'),
+      ...operation('backups', 'Create a key'),
+      ...operation('backups', 'Back up on machines'),
+      ...operation('backups', 'Save the secrets of machines'),
+    ]);
   }
 
-  machine(name: string): Machine {
-    const found = this.machines.get(name);
-    if (found === undefined) {
-      throw new Error(`there is no machine ${name}`);
+  /**
+   * Runs steps, and asserts that they print what the manual shows.
+   *
+   * @param values - For placeholders such as `REVISION`.
+   * @returns The standard output of the last step.
+   */
+  async follow(steps: readonly Step[], values: Readonly<Record<string, string | number>> = {}): Promise<string> {
+    let last = '';
+    for (const step of steps) {
+      const { stdout, stderr } = await this.shell(
+        step.script.replace(/\b[A-Z]+\b/g, (word) => String(values[word] ?? word)),
+      );
+      assertOutput(step, stdout + stderr);
+      this.followed.add(step.script);
+      last = stdout.trimEnd();
     }
-    return found;
+    return last;
   }
 
-  /** Runs a block of the page as it stands. @returns What each command printed. @throws where one fails. */
-  async run(block: Block): Promise<string[]> {
-    const outputs: string[] = [];
-    for (const turn of turnsOf(block)) {
-      outputs.push(...(await this.take(turn)));
+  /** Runs lines on the admin machine. @returns Their standard output. @throws if one fails. */
+  async run(...lines: readonly string[]): Promise<string> {
+    return (await this.shell(lines.join('\n'))).stdout.trimEnd();
+  }
+
+  /** Kills the hosts' nodes, and leaves their data. */
+  async kill(...names: readonly string[]): Promise<void> {
+    for (const folder of names.map((host) => join(this.folder, host))) {
+      for (const file of readdirSync(folder).filter((name) => name.endsWith('.pid'))) {
+        process.kill(Number(readFileSync(join(folder, file), 'utf8')), 'SIGKILL');
+        await until(() => !existsSync(join(folder, file)));
+      }
     }
-    return outputs;
+  }
+
+  /** Replaces the hosts with new ones, which are prepared but have no other files. */
+  async lose(...names: readonly string[]): Promise<void> {
+    await this.kill(...names);
+    for (const host of names) {
+      rmSync(join(this.folder, host), { recursive: true });
+      this.prepare(host);
+    }
   }
 
   async destroy(): Promise<void> {
-    await Promise.all([...this.machines.values()].map((machine) => machine.stop('SIGKILL')));
+    await this.kill(...allHosts);
+    rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** Lines that run a node leave it running; the others are run to their end. */
-  private async take({ host, isRoot, isStopped, lines }: Turn): Promise<string[]> {
-    if (host === 'each machine') {
-      return [];
+  private prepare(host: string): void {
+    for (const folder of ['etc/raftdb', 'etc/systemd/system', 'opt/raftdb', 'var/lib/raftdb']) {
+      mkdirSync(join(this.folder, host, folder), { recursive: true });
     }
-    const machine = this.machine(host ?? 'desk');
-    if (isStopped && ![0, null].includes(await machine.stop('SIGTERM'))) {
-      throw new Error(`the node of ${machine.id} does not stop well; see ${machine.logFile}`);
-    }
-    const outputs: string[] = [];
-    for (const line of lines) {
-      if (line.startsWith('raftd -')) {
-        this.startNode(machine, host, line);
-      } else if (programOf(line) === 'export') {
-        this.exports.set(machine, [...(this.exports.get(machine) ?? []), line]);
-      } else if (line === 'systemctl restart raftd') {
-        await machine.restart();
-      } else if (!isRoot || !runOnCopy.includes(programOf(line))) {
-        outputs.push(await this.shell(machine, line));
-      }
-    }
-    return outputs;
   }
 
-  /** A machine's `/etc` is in its home. */
-  private startNode(machine: Machine, host: string | null, line: string): void {
-    if (host === null || machine.pid !== null) {
-      throw new Error(`${line}: no machine is named for it, or one that runs a node already`);
-    }
-    const words = line.split(' ').slice(1);
-    machine.startAs(words.map((word) => word.replace(/^~|^(?=\/etc\/)/, machine.home)));
-  }
-
-  private shell(machine: Machine, line: string): Promise<string> {
-    const env = { ...environmentWithoutSettings(), ...this.env, HOME: machine.home };
-    const script = [...(this.exports.get(machine) ?? []), line].join('\n');
+  /** The file `session` carries the working directory and the exported variables over, as one terminal would. */
+  private shell(commands: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
+    const script = [
+      '. ~/session',
+      // In a terminal, a loop only ends there, and the reader sees the error.
+      commands.replace(/(?<=[\s'=:])\/(?=etc\/|opt\/|var\/lib\/)/g, '').replaceAll('|| break', '|| exit'),
+      `{ export -p; echo "cd '$PWD'"; } > ~/session.$$ && mv ~/session.$$ ~/session`,
+    ].join('\n');
     return new Promise((resolve, reject) => {
-      execFile('sh', ['-ec', script], { env, cwd: machine.home }, (error, stdout, stderr) => {
+      const options = { env: this.env, cwd: this.env.HOME };
+      execFile('bash', ['--norc', '-eo', 'pipefail', '-c', script], options, (error, stdout, stderr) => {
         if (error === null) {
-          resolve(stdout.trimEnd());
+          resolve({ stdout, stderr });
         } else {
-          reject(new Error(`${line}\nends with ${String(error.code)}: ${stderr}${stdout}`));
+          reject(new Error(`${commands}\nends with ${String(error.code)}: ${stdout}${stderr}`));
         }
       });
     });
   }
-
-  private writeProgram(name: string, script: string): void {
-    const bin = join(this.folder, 'bin');
-    mkdirSync(bin, { recursive: true });
-    writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`);
-    chmodSync(join(bin, name), 0o755);
-  }
 }
 
-/** The ports of the page are given, so the network is one that no other process of these tests uses. */
-function address(host: number): string {
-  return `127.${64 + ((process.pid >> 8) & 0x7f)}.${process.pid & 0xff}.${host + 1}`;
+/** The manual's ports are fixed, so each test process has a network of its own. */
+function addressOf(host: string): string {
+  return `127.${64 + ((process.pid >> 8) & 0x7f)}.${process.pid & 0xff}.${allHosts.indexOf(host) + 1}`;
 }

@@ -6,8 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { MachineCopy } from './machine-copy.js';
-import { blocks, programOf, runOnCopy, turnsOf } from '../../support/operations/page.js';
+import { at } from '../../../src/lib/assert.js';
 import { describeIf } from '../../support/optional.js';
+import { operation } from './machines.js';
 
 const run = promisify(execFile);
 const makeArchive = fileURLToPath(new URL('../../../scripts/make-archive.mjs', import.meta.url));
@@ -15,7 +16,6 @@ const makeArchive = fileURLToPath(new URL('../../../scripts/make-archive.mjs', i
 const folder = mkdtempSync(join(tmpdir(), 'raftdb-machine-'));
 const copied = mkdtempSync(join(tmpdir(), 'raftdb-copied-'));
 const describeWhereAllowed = describeIf(MachineCopy.isAllowed(folder, copied));
-const unit = blocks.find(({ language }) => language === 'ini')?.lines ?? [];
 
 /** Makes the archives that the page names of one of this checkout: they differ in their versions alone. */
 const makeReleases = `set -e
@@ -28,23 +28,18 @@ for version in 0.7.0 0.8.0; do
   sha256sum "raftdb-$version-linux-x64.tar.gz" >"raftdb-$version-linux-x64.tar.gz.sha256"
 done`;
 
-/** Lines of root in a section, but for those that fetch something. */
-function linesOfRoot(section: string, host: string): string[] {
-  const turns = blocks.filter((block) => block.section === section && block.language === 'sh').flatMap(turnsOf);
-  const lines = turns.filter((turn) => turn.isRoot && turn.host === host).flatMap((turn) => turn.lines);
-  return lines.filter((line) => [...runOnCopy, 'raftd'].includes(programOf(line)));
-}
+/** The copy is the admin machine and every host at once. No systemd runs in it. */
+const localPrograms = {
+  ssh: 'shift; exec sh -c "$*"',
+  scp: 'exec cp $(echo "$*" | sed "s/root@[^:]*://")',
+  systemctl: '[ "$1" = daemon-reload ] || exec /bin/systemctl "$@"',
+};
 
-describeWhereAllowed('what root types on a machine, one section after the other', () => {
+describeWhereAllowed('the installation on a machine, as root', () => {
   let copy: MachineCopy;
 
-  async function follow(section: string, host = 'each machine'): Promise<string[]> {
-    const outputs: string[] = [];
-    for (const line of linesOfRoot(section, host)) {
-      // No systemd runs in the copy: what it would start is started by the test.
-      outputs.push(await copy.run(line.replace('systemctl enable --now ', 'systemctl enable ')));
-    }
-    return outputs;
+  function follow(steps: readonly { readonly script: string }[]): Promise<string> {
+    return copy.run(['set -e', ...steps.map(({ script }) => script)].join('\n'));
   }
 
   beforeAll(async () => {
@@ -56,6 +51,9 @@ describeWhereAllowed('what root types on a machine, one section after the other'
     const names = ['127.0.1.1 host-01', ...[1, 2, 3].map((host) => `${network}.${host} host-0${host}`)];
     await copy.run(`printf '%s\\n' ${names.map((name) => `'${name}'`).join(' ')} >/etc/hosts`);
     await copy.run('if getent passwd raftdb; then userdel raftdb; fi');
+    for (const [name, script] of Object.entries(localPrograms)) {
+      await copy.run(`cd /usr/local/bin && printf '#!/bin/sh\\n%s\\n' '${script}' >${name} && chmod +x ${name}`);
+    }
   });
 
   afterAll(async () => {
@@ -64,18 +62,18 @@ describeWhereAllowed('what root types on a machine, one section after the other'
     rmSync(copied, { recursive: true, force: true });
   });
 
-  it('Install: each name has an address that others reach, and the programs are on the path', async () => {
-    const outputs = await follow('Install');
-    expect(outputs.join('')).toMatch(/^127\.78\.\d+\.1 +host-01\n127\.78\.\d+\.2 +host-02\n127\.78\.\d+\.3 +host-03\n/);
-    expect(outputs.at(-1)).toContain('0.7.0');
+  it('puts the programs on the path, and gives each name an address that others reach', async () => {
+    expect(await follow(operation('machines', 'Prepare the machines'))).toMatch(
+      /^0\.7\.0\n127\.78\.\d+\.1 +host-01\n127\.78\.\d+\.2 +host-02\n127\.78\.\d+\.3 +host-03\n/m,
+    );
     expect(await copy.run('raftctl --help')).toContain('The command-line client for raftdb.');
   });
 
-  it('As a service: systemd takes the unit, whose program runs as its user and waits for the others', async () => {
-    await copy.run(`cat >/etc/systemd/system/raftd.service <<'END'\n${unit.join('\n')}\nEND`);
-    await follow('As a service');
-    expect(await copy.run('systemctl is-enabled raftd')).toBe('enabled\n');
-    const value = (key: string): string => unit.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? '';
+  it('deploys a unit that systemd accepts, whose user can read the secrets and waits for the other nodes', async () => {
+    await follow(operation('machines', 'Configure the cluster'));
+    expect(await copy.run('systemctl --quiet enable raftd && systemctl is-enabled raftd')).toBe('enabled\n');
+    const unit = await copy.run('cat /etc/systemd/system/raftd.service');
+    const value = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(unit)?.[1] ?? '';
     const user = value('User');
     const asUser = `setpriv --reuid=${user} --regid=${user} --clear-groups`;
     let pid: number | null = null;
@@ -86,15 +84,16 @@ describeWhereAllowed('what root types on a machine, one section after the other'
       }
     });
     expect(pid).not.toBeNull();
-    expect(await copy.run('stat --format "%U %a" /var/lib/raftdb')).toBe('raftdb 700\n');
+    const folders = `/etc/raftdb /var/lib/${value('StateDirectory')}/data`;
+    expect(await copy.run(`stat --format "%U %a" ${folders}`)).toBe('raftdb 700\nraftdb 700\n');
+    expect(await copy.run('ls /etc/raftdb')).not.toContain('ca.key');
   });
 
-  it('Upgrade: what is installed beside the program starts only once `current` leads there', async () => {
-    await follow('Upgrade');
+  it('unpacks a new version, which starts only once `current` leads there', async () => {
+    const steps = operation('machines', 'Upgrade');
+    await follow(steps.slice(0, 1));
     expect(await copy.run('raftd --version')).toContain('0.7.0');
-    const lines = linesOfRoot('Upgrade', 'host-01').filter((line) => programOf(line) !== 'systemctl');
-    expect(lines).toHaveLength(1);
-    await copy.run(lines.join('\n'));
+    await copy.run(String(/ln -sfn \S+ \S+/.exec(at(steps, 1).script)));
     expect(await copy.run('raftd --version')).toContain('0.8.0');
   });
 });

@@ -44,7 +44,7 @@ async function start(configuration: string) {
     endOf(startIn(folder, words.split(' '), { RAFTDB_ENDPOINTS: node.url, RAFTDB_TOKEN: secret }));
   await raftctl('token require yes');
   writeFileSync(join(folder, 'raftdb.token'), (await raftctl('token create prometheus --read services/')).out);
-  const makeRules = at(commandsOf(monitoring), 0)
+  const makeRules = at(commandsOf(monitoring, 'On machines'), 0)
     .replace(/^helm/, process.env.HELM ?? 'helm')
     .replace('> ', `> ${folder}/`);
   execFileSync('sh', ['-c', makeRules]);

@@ -1,26 +1,31 @@
-import { readFileSync } from 'node:fs';
-import { blocksOf, incidentBlocks } from '../../support/operations/page.js';
-import type { Block } from '../../support/operations/page.js';
+import { at } from '../../../src/lib/assert.js';
+import { assertOutput, stepsOf } from '../../support/documented-commands.js';
+import type { Step } from '../../support/documented-commands.js';
+import type { Namespace } from './namespace.js';
 
-export const manualText = readFileSync(new URL('../../../docs/operations/kubernetes.md', import.meta.url), 'utf8');
+/** A page in docs/operations and one of its headings, such as `backups#Create a key`. */
+type Section = `${string}#${string}`;
 
-/** The commands of one code block of docs/operations/kubernetes.md, with continued lines joined. */
-export function manual(section: string, block = 0): string[] {
-  const found = blocksOf(manualText).filter((each) => each.section === section)[block];
-  if (found === undefined) {
-    throw new Error(`docs/operations/kubernetes.md has no block ${block} under "${section}"`);
+/** The commands of one code block, with continued lines joined. A here-document is part of its command. */
+export function manual(section: Section, block = 0): string[] {
+  const script = stepOf(section, block).script.replace(/(?:\\|(?<=\|))\n */g, ' ');
+  return script.match(/^.*<<'END'\n[^]*?^END$|^.+$/gm) ?? [];
+}
+
+/** Runs code blocks, and asserts that they print what the manual shows. @returns The output of the last block. */
+export async function follow(shell: Namespace, section: Section, blocks: readonly number[] = [0]): Promise<string> {
+  let printed = '';
+  for (const block of blocks) {
+    printed = '';
+    for (const command of manual(section, block)) {
+      printed += `${await shell.run(command)}\n`;
+    }
+    assertOutput(stepOf(section, block), printed);
   }
-  return commandsOf(found);
+  return printed;
 }
 
-/** The commands of all code blocks under a heading of docs/guides/incidents.md. */
-export function incident(heading: string): string[] {
-  return incidentBlocks(heading).flatMap(commandsOf);
-}
-
-function commandsOf({ lines }: Block): string[] {
-  return lines
-    .join('\n')
-    .replace(/\\\n */g, '')
-    .split('\n');
+function stepOf(section: Section, block: number): Step {
+  const [page = '', heading = ''] = section.split('#');
+  return at(stepsOf(`docs/operations/${page}.md`, heading), block);
 }

@@ -1,4 +1,4 @@
-/** Runs the procedures of docs/operations/kubernetes.md and docs/guides/incidents.md on a real cluster. `--help` shows how. */
+/** Runs the manual's procedures for Kubernetes on a real cluster. `--help` shows how. */
 import { Namespace } from './namespace.js';
 import { readOptions, usage } from './options.js';
 import type { Options } from './options.js';

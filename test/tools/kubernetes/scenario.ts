@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { follow } from './manual.js';
 import type { Namespace } from './namespace.js';
 import type { Options } from './options.js';
 import type { Steps } from './steps.js';
@@ -30,11 +31,31 @@ export const nodePods = 'pods --selector app.kubernetes.io/component=node';
 /** In a shell in a pod, expands to the process id of the node. */
 export const nodePid = '$(grep -l "dist/mai[n]" /proc/[0-9]*/cmdline | cut -d / -f 3)';
 
-/** Installs the chart and starts the writer. */
+/** Installs the chart without security, and starts the writer. */
 export async function install({ shell, writer }: Context, command = `${helmInstall} --wait`): Promise<void> {
   await shell.run(command);
   await writer.connect();
   await writer.check();
+}
+
+/** Installs the chart as the manual does, and starts the writer. */
+export async function installSecured(context: Context): Promise<void> {
+  await follow(context.shell, 'kubernetes#Install');
+  await connectSecurely(context);
+  await context.writer.check();
+}
+
+/** Starts the writer at a release with `secure=true`. */
+export async function connectSecurely({ shell, writer }: Pick<Context, 'shell' | 'writer'>): Promise<void> {
+  await writer.connect({
+    endpoints: 'https://raftdb:8091',
+    tls: { ca: await generatedCa(shell) },
+    token: await shell.run(`${raftctl} token create writer --write ''`),
+  });
+}
+
+export function generatedCa(shell: Namespace): Promise<string> {
+  return shell.run(`kubectl get configmap raftdb-ca --output jsonpath='{.data.ca\\.crt}'`);
 }
 
 interface Member {

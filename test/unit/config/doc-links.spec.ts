@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { projectFiles } from '../../support/project-files.js';
 
@@ -12,21 +12,16 @@ interface Link {
 const files = projectFiles();
 
 it('every relative link in a Markdown file leads to a file and a heading that exist', () => {
-  const links = files
-    .filter((file) => file.endsWith('.md'))
-    .flatMap((source) =>
-      [...proseOf(source).matchAll(/(?:\]\(|^\[[^\]]+\]: )(?![a-z]+:)([^\s)#]*)(?:#([^\s)]+))?/gm)].map(
-        ([, path = '', anchor]) => ({ source, target: path === '' ? source : join(dirname(source), path), anchor }),
-      ),
-    );
+  const links = files.filter((file) => file.endsWith('.md')).flatMap(linksOf);
   expect(links.length).toBeGreaterThan(100);
   expect(links.filter(isBroken)).toEqual([]);
 });
 
-it('every page and section that the chart or the source code names exists', () => {
+it('every page and section that the chart, a message or a comment names exists', () => {
   const reference = /(?:"([\w ]+)\\?" in )?\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g;
   const links = files
-    .filter((file) => /^(helm|src|scripts|packages)\b/.test(file))
+    // Golden files are those of earlier releases.
+    .filter((file) => !file.includes('/golden/'))
     .flatMap((source) =>
       [...readFileSync(source, 'utf8').matchAll(reference)].map(([, heading, target = '', anchor]) => ({
         source,
@@ -38,12 +33,32 @@ it('every page and section that the chart or the source code names exists', () =
   expect(links.filter(isBroken)).toEqual([]);
 });
 
+it.each([
+  ['README.md', '.'],
+  ['docs/README.md', '.'],
+  ['packages/client/README.md', 'packages/client'],
+  ['packages/client/API.md', 'packages/client'],
+  ['packages/cli/README.md', 'packages/cli'],
+  ['packages/cli/COMMANDS.md', 'packages/cli'],
+])('%s links only to files of its npm package', (page, folder) => {
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { files: string[] };
+  const packed = manifest.files.map((entry) => new RegExp(`^${entry.replaceAll('*', '[^/]*')}(/|$)`));
+  const targets = [page, ...linksOf(page).map(({ target }) => target)].map((file) => relative(folder, file));
+  expect(targets.filter((file) => !packed.some((entry) => entry.test(file)))).toEqual([]);
+});
+
 it('the index of the manual lists every page', () => {
   const index = proseOf('docs/README.md');
   const pages = files.filter((file) => /^docs\/[^/]+\/[^/]+\.md$/.test(file));
   expect(pages.length).toBeGreaterThan(20);
   expect(pages.filter((page) => !index.includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
 });
+
+function linksOf(source: string): Link[] {
+  return [...proseOf(source).matchAll(/(?:\]\(|^\[[^\]]+\]: )(?![a-z]+:)([^\s)#]*)(?:#([^\s)]+))?/gm)].map(
+    ([, path = '', anchor]) => ({ source, target: path === '' ? source : join(dirname(source), path), anchor }),
+  );
+}
 
 function proseOf(file: string): string {
   return readFileSync(file, 'utf8').replace(/^ *```.*?^ *```/gms, '');

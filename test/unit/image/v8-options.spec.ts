@@ -9,7 +9,7 @@ it.each([
   ['package.json', `"start": "${node} --env-file=start.env dist/main.js"`],
   ['package.json', `"start:prod": "${node} dist/main.js"`],
   ['Dockerfile', `\nENTRYPOINT ["${words.join('", "')}", "dist/main.js"]\n`],
-  ['docs/operations/machines.md', `\`/usr/bin/${node}\``],
+  ['docs/reference/platforms.md', `\`/usr/bin/${node}\``],
 ])('%s has the V8 options of a node: %j', (file, command) => {
   expect(readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8')).toContain(command);
 });

@@ -56,7 +56,7 @@ export class Guard {
     const { storage } = this.deployed;
     if (storage !== target.storage && storage !== approvedStorage) {
       throw refusal(
-        `Storage cannot change from (${storage}) to (${target.storage}) in an existing StatefulSet. Keep the values, or see "Resize volumes" in docs/operations/kubernetes.md.`,
+        `Storage cannot change from (${storage}) to (${target.storage}) in an existing StatefulSet. Keep the values, or see "Resize volumes" in docs/operations/kubernetes-operations.md.`,
       );
     }
   }
@@ -91,7 +91,7 @@ export class Guard {
     const { members, replicas } = this.plan.target;
     if (members < this.deployed.members || replicas < this.deployed.replicas) {
       throw refusal(
-        'The cluster has no leader, so it cannot remove members. Check DNS and the network, and bring its pods back. If their data is lost, see "Recover from quorum loss" in docs/operations/kubernetes.md.',
+        'The cluster has no leader, so it cannot remove members. Check DNS and the network, and bring its pods back. If their data is lost, see "Quorum loss" in docs/operations/recovery-kubernetes.md.',
       );
     }
     this.world.log('The cluster has no leader, so this change cannot cost its quorum.');
@@ -104,7 +104,7 @@ export class Guard {
     const down = voters.filter((voter) => !isHealthy(voter) && ordinal(voter) < firstHealthy);
     if (down.length > 0 && voters.length - down.length - 1 <= voters.length / 2) {
       throw refusal(
-        `Restarting ${this.plan.name}-${firstHealthy} would cost the quorum, because the leader has no contact with ${idsOf(down)}. Repair that first, or see "Repair crashing pods" in docs/operations/kubernetes.md.`,
+        `Restarting ${this.plan.name}-${firstHealthy} would cost the quorum, because the leader has no contact with ${idsOf(down)}. Repair that first, or see "Crashing pods" in docs/operations/recovery-kubernetes.md.`,
       );
     }
   }
@@ -171,7 +171,7 @@ function summaryOf(seen: Observation): string {
 function whyUnsettled(seen: Observation): string {
   return seen.kind === 'unknown'
     ? `The nodes cannot be checked: ${seen.reason.trim()}\nCheck network policies and the token. TLS is turned on and off by way of tls.mode=accept.`
-    : 'Members keep stopping and starting. Wait for the current rollout, or see "Repair crashing pods" in docs/operations/kubernetes.md.';
+    : 'Members keep stopping and starting. Wait for the current rollout, or see "Crashing pods" in docs/operations/recovery-kubernetes.md.';
 }
 
 function isHealthy({ healthy }: MemberState): boolean {

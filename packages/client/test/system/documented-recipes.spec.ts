@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { freePorts } from '../../../../test/support/ports.js';
-import { blocksOf, commandsOf } from '../../../../test/support/documented-commands.js';
+import { blocksOf } from '../../../../test/support/documented-commands.js';
 import { nestCompilerOptions } from '../support/nest-compiler-options.js';
 
 const timeout = 240_000;
@@ -31,31 +30,8 @@ async function run(program: string, ...args: string[]): Promise<string> {
   return stdout + stderr;
 }
 
-it('sets up the secured cluster of docs/operations/security.md, and manages its tokens as docs/operations/tokens.md says', async () => {
-  for (const [name, file] of Object.entries({ raftd: 'dist/main.js', raftctl: 'packages/cli/dist/raftctl.js' })) {
-    await writeFile(join(folder, name), `#!/bin/sh\nexec node '${resolve(file)}' "$@"\n`, { mode: 0o755 });
-  }
-  await writeFile(join(folder, 'client.js'), blocksOf('docs/operations/security.md', { language: 'js' }).join('\n'));
-  const documented = ['8091', '8092', '8093', '8081', '8082', '8083'];
-  const ports = await freePorts(documented.length);
-  const steps = [
-    "trap 'kill -9 $(jobs -p); wait' EXIT",
-    ...commandsOf('docs/operations/security.md'),
-    'echo "client: $(node client.js)"',
-    ...commandsOf('docs/operations/tokens.md'),
-  ];
-  await writeFile(
-    join(folder, 'steps.sh'),
-    steps.join('\n').replace(/\b80[89]\d\b/g, (port) => String(ports[documented.indexOf(port)])),
-  );
-  const output = await run('bash', '-e', 'steps.sh');
-  expect(output).toMatch(
-    /"billing\/7":"paid".*"FORBIDDEN".*"UNAUTHENTICATED".*client: paid\n.*reports\/.*"hasRootToken":true/s,
-  );
-});
-
 it('compiles the nightly job, and passes its tests without a cluster', async () => {
-  const files = ['app.module.ts', 'nightly-job.spec.ts', 'main.ts'];
+  const files = ['app.module.ts', 'nightly-job.spec.ts', 'main.ts', 'connection.ts'];
   const blocks = ['guides/locks-and-jobs', 'guides/set-up'].flatMap((page) =>
     blocksOf(`docs/${page}.md`, { language: 'ts' }),
   );
@@ -69,4 +45,38 @@ it('compiles the nightly job, and passes its tests without a cluster', async () 
   const output = await run('node', '--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--config', config);
   expect(output).toMatch(/Tests: +2 passed, 2 total/);
   expect(output).not.toContain('did not exit');
+});
+
+it('runs the patterns', async () => {
+  const [semaphore, tenants, counter] = blocksOf('docs/guides/patterns.md', { language: 'js' });
+  const program = `import { once } from 'node:events';
+    import { RaftdbClient } from 'raftdb-client';
+    import { TestServer } from 'raftdb-client/testing';
+    const server = await TestServer.start();
+    const store = new RaftdbClient(server.options());
+    const times = (count, work) => Promise.all(Array.from({ length: count }, work));
+
+    let [calls, callsMax, open] = [0, 0];
+    const allowed = new Promise((resolve) => (open = resolve));
+    const callPartner = async () => {
+      callsMax = Math.max(callsMax, ++calls);
+      if (calls === 3) open();
+      await allowed;
+      await store.put('partner', calls);
+      calls -= 1;
+    };
+    await times(9, async () => { ${String(semaphore)} });
+
+    const tenants = ['acme', 'globex'];
+    const serve = (tenant, signal) => once(signal, 'abort');
+    ${String(tenants)}
+    for (const tenant of tenants) {
+      for await (const holder of store.followHolder('locks/tenants/' + tenant)) if (holder) break;
+    }
+
+    await times(10, async () => { ${String(counter)} });
+    console.log(callsMax, await store.get('counters/orders'));
+    await store.close();
+    await server.stop();`;
+  expect(await run('node', '--input-type=module', '--eval', program)).toBe('3 10\n');
 });

@@ -9,9 +9,9 @@ import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { makeCertificates } from '../../../../src/commands/make-certificates.js';
 import { startNode } from '../../../../src/index.js';
 import { freePorts } from '../../../../test/support/ports.js';
-import { blocksOf, commandsOf } from '../../../../test/support/documented-commands.js';
+import { blocksOf, commandsOf, readPage } from '../../../../test/support/documented-commands.js';
 import type { NodeProcess } from '../../../../test/support/cluster/node-process.js';
-import { itWith } from '../../../../test/support/optional.js';
+import { describeIf, hasProgram, itWith } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { nestCompilerOptions } from '../support/nest-compiler-options.js';
 
@@ -40,7 +40,7 @@ beforeAll(async () => {
   await save('tsconfig.json', JSON.stringify({ compilerOptions }));
   await save('raftctl', `#!/bin/sh\nexec node '${resolve('packages/cli/dist/raftctl.js')}' "$@"`);
   // Express, Nest's default, is not a dependency of this repository.
-  const [documented = ''] = blocksOf(pageOf('set-up'), { language: 'ts' });
+  const [documented = '', connection = ''] = blocksOf(pageOf('set-up'), { language: 'ts' });
   const main = `import { FastifyAdapter } from '@nestjs/platform-fastify';
     ${documented.replace('(AppModule)', '(AppModule, new FastifyAdapter())')}
     process.send?.('listening');`;
@@ -49,7 +49,10 @@ beforeAll(async () => {
     expect(blocks).toHaveLength(names.length);
     await Promise.all(names.map((name, index) => save(`${guide}/${name}.ts`, blocks[index] ?? '')));
     await save(`${guide}/main.ts`, main);
+    await save(`${guide}/connection.ts`, connection);
   }
+  await save('readme/app.module.ts', blocksOf('README.md', { language: 'ts' }).join());
+  await save('readme/main.ts', main);
   await shell('node node_modules/typescript/lib/tsc.js >&2');
 });
 
@@ -106,21 +109,57 @@ itWithCurl('service registry: calls reach both replicas, which deregister at shu
   expect((await node.json('/key?prefix=services/')).body).toMatchObject({ items: [] });
 });
 
-it('configuration: the script publishes with TLS and a token, and prints warnings', async () => {
-  await makeCertificates({ hosts: ['localhost'], folder: join(folder, 'tls') });
-  const rootTokenFile = join(folder, 'root-token');
-  await writeFile(rootTokenFile, '0123456789abcdef'.repeat(4), { mode: 0o600 });
-  const haddr = `localhost:${String(ports[0])}`;
-  const secure = await startNode({ haddr, tlsDir: join(folder, 'tls/localhost'), rootTokenFile });
-  try {
-    const output = await shell(`export RAFTDB_ENDPOINTS=${haddr} RAFTDB_CACERT=tls/ca.crt RAFTDB_TOKEN_FILE=root-token
-      echo 'writeOnly: true' | raftctl schema set staging/flags -
+describeIf(hasProgram('curl') && hasProgram('python3'))('with TLS and the token of docs/operations/machines.md', () => {
+  const page = 'docs/operations/machines.md';
+  const heading = 'Connect an application';
+  let secure: Awaited<ReturnType<typeof startNode>>;
+  let asAdmin: string;
+  let application: NodeJS.ProcessEnv;
+
+  beforeAll(async () => {
+    await makeCertificates({ hosts: ['localhost'], folder: join(folder, 'tls') });
+    const rootTokenFile = join(folder, 'root-token');
+    await writeFile(rootTokenFile, '0123456789abcdef'.repeat(4), { mode: 0o600 });
+    const haddr = `localhost:${String((await freePorts(1))[0])}`;
+    secure = await startNode({ haddr, tlsDir: join(folder, 'tls/localhost'), rootTokenFile });
+    asAdmin = `export RAFTDB_ENDPOINTS=${secure.url} RAFTDB_CACERT=tls/ca.crt RAFTDB_TOKEN_FILE=root-token\n`;
+    await shell(`${asAdmin}${commandsOf(page, heading).join()}\ncp tls/ca.crt .`);
+    const variables = blocksOf(page, { language: 'text', heading })
+      .join()
+      .matchAll(/(\w+)=(\S+)/g);
+    application = Object.fromEntries([...variables].map(([, name = '', value]) => [name, value]));
+    application.RAFTDB_ENDPOINTS = secure.url;
+  });
+
+  afterAll(() => secure.stop());
+
+  it('the script publishes the schema, and prints warnings', async () => {
+    const output = await shell(`${asAdmin}echo 'writeOnly: true' | raftctl schema set staging/flags -
       node configuration/publish-schema.js 2>&1
       raftctl schema list`);
     expect(output).toMatch(/stop concealing.*production\/flags/s);
-  } finally {
-    await secure.stop();
-  }
+  });
+
+  it('the configuration reaches Nest and Python', async () => {
+    await startReplicas('configuration', 1, application);
+    await shell(`${asAdmin}raftctl config set production/flags discount.percent 30 --json`);
+    await untilPrints('curl localhost:3000/price', /"price":70/);
+    const program = blocksOf(pageOf('patterns'), { language: 'python' }).join();
+    await save('read.py', program.replace('https://host-01:8091', secure.url));
+    expect(await shell("no_proxy='*' python3 read.py")).toBe("{'discount': {'percent': 30}}\n");
+  });
+
+  it('the job runs', async () => {
+    await startReplicas('locks-and-jobs', 1, application);
+    await untilPrints(`${asAdmin}raftctl jobs`, /jobs\/nightly/);
+    await shell(`${asAdmin}raftctl jobs run jobs/nightly`);
+    await untilPrints(`${asAdmin}raftctl jobs`, /succeeded, manual/);
+  });
+
+  it('a replica registers', async () => {
+    await startReplicas('service-registry', 1, application);
+    await untilPrints('curl localhost:3000/call', /^\d+\n$/);
+  });
 });
 
 itWithCurl('service registry: no call fails while a crashed replica is still listed', async () => {
@@ -149,12 +188,27 @@ it.each([
   expect((await node.json(`/key/${key}`)).body).toEqual({ [key]: 10 });
 });
 
-itWithCurl('the example of docs/reference/api.md writes with an expiry', async () => {
-  expect(await shell(commandsOf('docs/reference/api.md', 'Late requests').join('\n'))).toContain('"revision":');
+itWithCurl('the example of docs/reference/retries.md writes with an expiry', async () => {
+  expect(await shell(commandsOf('docs/reference/retries.md', 'Late requests').join('\n'))).toContain('"revision":');
 });
 
-itWithCurl('the schema of docs/reference/api.md refuses its example', async () => {
-  expect(await shell(commandsOf('docs/reference/api.md', 'Schemas').join('\n'))).toContain('"rule":"maximum"');
+itWithCurl('the schema of docs/reference/schemas.md refuses its example', async () => {
+  expect(await shell(commandsOf('docs/reference/schemas.md').join('\n'))).toContain('"rule":"maximum"');
+});
+
+it('the application of the README runs its job with the live settings', async () => {
+  await shell('raftctl config set production/settings currency CHF');
+  await startReplicas('readme', 1);
+  await untilPrints('raftctl jobs', /jobs\/report/);
+  await shell('raftctl jobs run jobs/report');
+  await untilPrints('raftctl get reports/last || true', /"currency":"CHF"/);
+});
+
+it('secrets: a concealed password is rotated without being printed', async () => {
+  const rotate = /^ +(raftctl config set .*)$/m.exec(readPage(pageOf('secrets')))?.[1] ?? '';
+  await save('new-password', 'second\n');
+  expect(await shell([...commandsOf(pageOf('secrets')), rotate].join('\n'))).not.toMatch(/first|second/);
+  expect(await shell('raftctl config get secrets/db password')).toBe('second\n');
 });
 
 function pageOf(guide: string): string {
@@ -182,11 +236,11 @@ function untilPrints(script: string, expected: RegExp): Promise<void> {
   return node.until(async () => expected.test(await shell(script)), `showing ${String(expected)}`);
 }
 
-async function startReplicas(guide: string, count: number): Promise<void> {
+async function startReplicas(guide: string, count: number, env: NodeJS.ProcessEnv = {}): Promise<void> {
   for (const port of ports.slice(0, count)) {
     const child = spawn(process.execPath, [`${guide}/main.js`], {
       cwd: folder,
-      env: { PORT: String(port) },
+      env: { ...env, PORT: String(port) },
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
     const exit = once(child, 'exit');

@@ -19,7 +19,7 @@ const guidance: Readonly<Record<string, Guidance>> = {
     tone: 'warning',
     title: 'A member is missing',
     remedy:
-      'Check its process, machine and network, and start it again. If its data are lost, follow "A lost node" in docs/guides/incidents.md.',
+      'Check its process, machine and network, and start it again. If its data are lost, follow "Which recovery" in docs/guides/incidents.md.',
   },
   QUORUM_LOST: {
     tone: 'critical',
@@ -34,7 +34,7 @@ const guidance: Readonly<Record<string, Guidance>> = {
   STATE_DIVERGED: {
     tone: 'critical',
     title: 'Members hold different data',
-    remedy: 'Keep a copy of every data directory, and follow "Troubleshooting" in docs/operations/machines.md.',
+    remedy: 'Keep a copy of every data directory, and follow "Members differ" in docs/operations/troubleshooting.md.',
   },
   STORE_NEARLY_FULL: { tone: 'warning', title: 'The store is nearly full' },
   DISK_FULL: { tone: 'critical', title: 'A disk is full' },

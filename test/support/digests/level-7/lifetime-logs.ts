@@ -14,7 +14,7 @@ const writes: Readonly<Record<string, Write>> = {
   transactions: (...write) => make.transaction([keepOperation(...write), { op: 'get', key: write[0] }]),
 };
 
-/** Puts that keep the lifetime of their key (ADR 34). */
+/** Puts that keep the lifetime of their key. */
 export const lifetimeLogs: readonly LogDefinition[] = [
   ...Object.entries(writes).flatMap(([name, write]) =>
     atLevels([7], `kept lifetimes in ${name}`, (log) => {

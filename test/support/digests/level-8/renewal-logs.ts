@@ -6,7 +6,7 @@ import { bind, identity } from '../level-6/builders.js';
 import type { Log, LogDefinition } from '../log.js';
 import { changeRules, keepAlive, mayWrite } from './builders.js';
 
-/** Renewals that need permission once the rules have changed (ADR 40). */
+/** Renewals that need permission once the rules have changed. */
 export const renewalLogs: readonly LogDefinition[] = [
   ...atLevels([8], 'renewals after changes of the rules', changedRules),
   ...atLevels([8], 'renewals with a key that an admin attached', attachedKey),

@@ -3,9 +3,14 @@ import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { bucket, startSeaweed } from '../../../support/seaweed.js';
 import { at } from '../../../../src/lib/assert.js';
 import { expose } from '../expose.js';
-import { manual } from '../manual.js';
-import { helmInstall, incarnationOf, install, raftctl } from '../scenario.js';
+import { follow, manual } from '../manual.js';
+import { helmInstall, incarnationOf, install, installSecured, raftctl } from '../scenario.js';
 import type { Context, Scenario } from '../scenario.js';
+
+export const enableBackups = [...manual('backups#Create a key'), ...manual('backups#Back up on Kubernetes', 1)];
+
+/** Creates the secret and the job, waits for the job, prints its log, and deletes both. */
+export const restore = manual('backups#Restore on Kubernetes');
 
 export const s3Backups: Scenario = {
   name: 's3-backups',
@@ -15,21 +20,23 @@ export const s3Backups: Scenario = {
     const s3 = await provideS3(context);
     await install(context, `${helmInstall} --set backup.keep=2 --wait`);
     await steps.planned('enable backups; nothing to restore yet', async () => {
-      await shell.run(...manual('Back up', 1), at(manual('Restore', 2), 0));
+      await shell.run(...enableBackups, ...restore.slice(0, 2));
       await shell.until('kubectl logs job/raftdb-restore', /no backup/i);
-      await shell.run('kubectl delete job raftdb-restore --cascade=foreground');
+      await shell.run(`${at(restore, restore.length - 1)} --cascade=foreground`);
     });
     await shell.run(`${raftctl} put shops/berlin open`);
-    const backUp = manual('Back up', 2);
+    const backUp = manual('backups#Back up on Kubernetes', 2);
     const keptCount = await steps.planned('back up to S3 twice', () => shell.run(...backUp, ...backUp));
     await steps.planned('a third backup evicts the first', async () => {
-      await shell.run(...backUp);
+      await follow(shell, 'backups#Back up on Kubernetes', [2]);
       const listed = await s3.client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: 'raftdb/' }));
       assert.equal(listed.Contents?.length, 2);
     });
     await steps.planned('preview and restore a folder', async () => {
-      const preview = manual('Restore', 1);
-      await shell.run(`${raftctl} del --prefix shops/`, ...manual('Restore'));
+      const preview = restore.map((command) =>
+        command.replace('RESTORE=latest', 'RESTORE_PREFIX=shops/ RESTORE_FLAGS=--dry-run'),
+      );
+      await shell.run(`${raftctl} del --prefix shops/`);
       assert.match(await shell.run(...preview.slice(0, -1)), /shops\/berlin/);
       assert.equal(await shell.run(...preview.slice(-1), `${raftctl} ls shops/`), '');
       await shell.run(...preview.map((command) => command.replace(/ RESTORE_FLAGS=\S+/, '')));
@@ -41,7 +48,7 @@ export const s3Backups: Scenario = {
         'helm uninstall raftdb',
         'kubectl delete pvc --all',
       );
-      await shell.run(`${helmInstall} --values saved.yaml --wait`, ...manual('Restore', 2), ...manual('Restore', 3));
+      await shell.run(`${helmInstall} --values saved.yaml --wait`, ...restore);
     });
   },
 };
@@ -52,8 +59,8 @@ export const fullStore: Scenario = {
   runsAlone: true,
   async run(context) {
     const { shell, steps, writer } = context;
-    await install(context);
-    await shell.run(...manual('Back up', 1).map((command) => command.replace(/ --set backup\.s3\S+/g, '')));
+    await installSecured(context);
+    await shell.run(...enableBackups.map((command) => command.replace(/ --set backup\.s3\S+/g, '')));
     const before = await incarnationOf(shell);
     const count = async (): Promise<number> => Number(await shell.run(`${raftctl} ls fill/ | wc -l`));
     const keptCount = await steps.fault('fill until refused, then make room', async () => {
@@ -62,10 +69,12 @@ export const fullStore: Scenario = {
       await shell.run(`${raftctl} del --prefix fill/50`);
     });
     const filled = await count();
-    await steps.planned(`back up ${filled} values of 500 kB to a volume`, () => shell.run(...manual('Back up', 2)));
+    await steps.planned(`back up ${filled} values of 500 kB to a volume`, () =>
+      shell.run(...manual('backups#Back up on Kubernetes', 2)),
+    );
     await steps.planned('delete them', () => shell.run(`${raftctl} del --prefix fill/`));
     await steps.disaster('restore them', keptCount, async () => {
-      await shell.run(...manual('Restore'), ...manual('Restore', 2));
+      await shell.run(...restore);
       assert.equal(await count(), filled);
     });
     assert.equal(await incarnationOf(shell), before, 'a node was restarted');
@@ -81,7 +90,10 @@ export async function provideS3(context: Context): ReturnType<typeof startSeawee
   // Not exported: kubectl may need the caller's own AWS credentials.
   const keys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
   await shell.run(
-    keys.reduce((command, key) => command.replace(`$${key}`, s3.env[key] ?? ''), at(manual('Back up'), 0)),
+    keys.reduce(
+      (command, key) => command.replace(`$${key}`, s3.env[key] ?? ''),
+      at(manual('backups#Back up on Kubernetes'), 0),
+    ),
   );
   return s3;
 }

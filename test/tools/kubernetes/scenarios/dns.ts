@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { incarnationOf, leaderOf, nodePid, raftctl, shareProcesses, untilReady } from '../scenario.js';
+import { connectSecurely, incarnationOf, leaderOf, nodePid, raftctl, shareProcesses, untilReady } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
 import { expectUnharmed, freeze, untilServing } from './freeze.js';
-import { connectWriter, holderOf, installWithShop, startWork } from './identity.js';
+import { holderOf, installWithShop, startWork } from './identity.js';
 
 const outageMs = 120_000;
 /** Long enough for all connections of the node to close. */
@@ -20,7 +20,7 @@ export const frozenDns: Scenario = {
     await shareProcesses(shell);
     await shell.run('kubectl rollout status statefulset/raftdb --timeout=3m');
     await untilServing(shell, 3);
-    await connectWriter(context);
+    await connectSecurely(context);
     await writer.startTraffic();
     const before = [await startWork(shell), await incarnationOf(shell)];
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { manual } from '../manual.js';
+import { follow, manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import { helmUpgrade, incarnationOf, raftctl, untilReady } from '../scenario.js';
-import type { Context, Scenario } from '../scenario.js';
+import { connectSecurely, helmUpgrade, incarnationOf, raftctl, untilReady } from '../scenario.js';
+import type { Scenario } from '../scenario.js';
 
 const inShop = 'kubectl exec shop --';
 const generated = `kubectl get secret/raftdb-ca secret/raftdb-root-token configmap/raftdb-ca --output jsonpath='{..data}' | sha256sum`;
@@ -22,16 +22,17 @@ export const identity: Scenario = {
       assert.match(await shell.refused(`${inShop} raftctl ${usualToken} get shop/greeting`), /another audience/);
       await shell.refused('kubectl get role raftdb-secrets-hook');
       await shell.run('helm test raftdb');
-      await connectWriter({ shell, writer });
+      await connectSecurely({ shell, writer });
     });
     const holder = await startWork(shell);
     await steps.planned('change access, renew the certificate, roll back', async () => {
       const before = [await shell.run(generated), await incarnationOf(shell)];
       await shell.run(
-        `${helmUpgrade} --set 'access[0].serviceAccount=shop,access[0].write={shop/,flags/}'`,
+        `sed -i 's|write: \\[|&flags/, |' raftdb-values.yaml`,
+        ...manual('kubernetes#Change access'),
         `${inShop} raftctl put flags/a 1`,
       );
-      await shell.run(...manual('Generated secrets'), 'helm rollback raftdb 1');
+      await shell.run(...manual('kubernetes#Generated secrets'), 'helm rollback raftdb 1');
       await shell.until('kubectl logs raftdb-0', /is renewed/);
       assert.match(await shell.refused(`${inShop} raftctl put flags/a 2`), /does not allow/);
       assert.deepEqual([await shell.run(generated), await incarnationOf(shell)], before);
@@ -63,18 +64,10 @@ export async function installWithShop(shell: Namespace): Promise<void> {
     recursive: true,
   });
   shell.env.NAMESPACE = shell.name;
-  await shell.run(...manual('Install', 1));
+  await follow(shell, 'kubernetes#Install');
+  await follow(shell, 'kubernetes#Connect an application');
   await shell.until(`${raftctl} get shop/greeting`, /hello/);
   await untilReady(shell, 3);
-}
-
-export async function connectWriter({ shell, writer }: Pick<Context, 'shell' | 'writer'>): Promise<void> {
-  const ca = await shell.run(`${inShop} cat /var/run/raftdb/ca.crt`);
-  await writer.connect({
-    endpoints: 'https://raftdb:8091',
-    tls: { ca },
-    token: await shell.run(`${raftctl} token create writer --write ''`),
-  });
 }
 
 /** Leaves a lock and a watch running in the pod. */

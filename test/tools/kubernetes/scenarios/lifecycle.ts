@@ -3,6 +3,7 @@ import { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import { expose } from '../expose.js';
 import { manual } from '../manual.js';
 import {
+  connectSecurely,
   eviction,
   expectRefusal,
   expectVoters,
@@ -23,7 +24,7 @@ export const installation: Scenario = {
   name: 'install',
   async run({ shell, writer, steps }) {
     await steps.planned('install and helm test', async () => {
-      await shell.run(...manual('Install without security'));
+      await shell.run(helmInstall, 'helm test raftdb --logs', `${raftctl} status`);
       await untilReady(shell, 3);
       await writer.connect();
       assert.doesNotMatch(await shell.run('kubectl logs raftdb-0'), /is not used/);
@@ -39,7 +40,7 @@ export const installation: Scenario = {
     await steps.planned('resize volumes; immutable changes are refused', async () => {
       const before = await incarnationOf(shell);
       await expectRefusal(shell, `${helmUpgrade} --set replicaCount=5 --set storage.size=16Gi`, /Resize volumes/);
-      await shell.run(...manual('Resize volumes'));
+      await shell.run(...manual('kubernetes-operations#Resize volumes'));
       // A rollback renders nothing, so this is the guard without `lookup`.
       await expectRefusal(shell, 'helm rollback raftdb', /Storage cannot change/);
       await shell.run('helm rollback raftdb 2', helmUpgrade);
@@ -79,14 +80,14 @@ export const crashingPods: Scenario = {
       const starved = '--set resources.limits.memory=32Mi --set resources.requests.memory=32Mi';
       await shell.run(`${helmInstall.replace('install', 'upgrade --install')} ${starved}`);
       await shell.until(`kubectl get ${nodePods} --output jsonpath='{..restartCount}'`, /^[1-9] [1-9] [1-9]$/);
-      await shell.run(...manual('Repair crashing pods'));
+      await shell.run(...manual('recovery-kubernetes#Crashing pods'));
       await writer.connect();
       await expectVoters(shell, 3);
     });
     await steps.planned('roll back an upgrade whose first pod crashes', async () => {
       await shell.run(`${helmUpgrade} --set 'extraArgs={--no-such-flag}'`);
       await shell.until('kubectl logs raftdb-2', /no-such-flag/);
-      await shell.run(...manual('Upgrade', 1));
+      await shell.run(...manual('kubernetes-operations#Upgrade', 1));
       await untilReady(shell, 3);
     });
   },
@@ -103,13 +104,14 @@ export const postgres: Scenario = {
     shell.env.POSTGRES_PASSWORD = url.password;
     url.password = '';
     shell.env.POSTGRES_URL = url.href;
-    await install(context, manual('Postgres').join(' && '));
+    await shell.run(...manual('kubernetes#Install').slice(0, 1), ...manual('postgres#On Kubernetes'));
+    await connectSecurely(context);
     await steps.planned('raise the memory, and the quota with it', async () => {
       const quota = async (): Promise<number> =>
         (JSON.parse(await shell.run(`${raftctl} status --output json`)) as { quota: { limitBytes: number } }).quota
           .limitBytes;
       const before = await quota();
-      await shell.run(...manual('Memory'), 'helm test raftdb');
+      await shell.run(...manual('kubernetes-operations#Memory'), 'helm test raftdb');
       assert.ok((await quota()) > before, 'the quota has not risen');
       assert.equal(await shell.run('kubectl get pvc --output name'), '');
     });

@@ -1,9 +1,10 @@
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { bundleApplication, runDrill } from '../../../support/drill/drill.js';
-import { incident, manual } from '../manual.js';
-import { expectVoters, helmInstall, raftctl } from '../scenario.js';
+import { follow, manual } from '../manual.js';
+import { expectVoters, generatedCa, raftctl } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
-import { provideS3 } from './backups.js';
+import { enableBackups, provideS3, restore } from './backups.js';
 
 const inPod = 'kubectl exec --stdin writer --';
 
@@ -17,30 +18,39 @@ export const lostCluster: Scenario = {
     await bundleApplication(join(shell.folder, 'application.mjs'));
     await shell.run(
       `${inPod} sh -c 'cat > /tmp/application.mjs' < application.mjs`,
-      `${helmInstall} --set secure=true --set 'access[0].serviceAccount=reports,access[0].read={reports/}' --wait`,
-      ...manual('Back up', 1),
-      ...incident('Save the secrets of a release'),
+      ...manual('kubernetes#Install'),
+      ...enableBackups,
+      ...manual('backups#Save the secrets of a release'),
+    );
+    // A rehearsal creates the secrets in another namespace.
+    assert.doesNotMatch(
+      await shell.run('age --decrypt --identity backup.key secrets.yaml.age'),
+      /^ +(namespace|uid):/m,
     );
     const pods = [0, 1, 2].map((pod) => `raftdb-${pod}.raftdb-peers.${shell.name}.svc.cluster.local`);
     const { leaderFences, statuses } = await runDrill({
       endpoints: ['https://raftdb:8091'],
       otherUrls: ['raftdb-stale', ...pods].map((host) => `https://${host}:8091`),
-      ca: await shell.run(`kubectl get configmap raftdb-ca --output jsonpath='{.data.ca\\.crt}'`),
+      ca: await generatedCa(shell),
       startApplication: () => {
         const child = shell.start(`exec ${inPod} node /tmp/application.mjs`);
         defer(() => void child.kill());
         return child;
       },
       raftctl: (args) => shell.run(`${raftctl} ${args}`),
-      backUp: () => shell.run(...manual('Back up', 2)),
-      restore: () => shell.run(...manual('Restore'), ...manual('Restore', 2), ...manual('Restore', 3)),
+      backUp: () => shell.run(...manual('backups#Back up on Kubernetes', 2)),
+      restore: () => shell.run(...restore),
       destroy: () =>
         shell.run(
           'helm uninstall raftdb',
           'kubectl delete pvc,secrets,services --all',
           'kubectl delete configmap raftdb-ca',
         ),
-      rebuild: () => shell.run(...incident('Rebuild on Kubernetes'), ...manual('Back up', 2)),
+      rebuild: async (flags) => {
+        shell.write('flags.yaml', flags);
+        await follow(shell, 'recovery-kubernetes#A lost cluster', [0, 1, 2, 3]);
+        await follow(shell, 'backups#Back up on Kubernetes', [2]);
+      },
     });
     await expectVoters(shell, 3);
     print(`recovered with the fences ${leaderFences.join(', ')}; reads by status: ${JSON.stringify(statuses)}`);

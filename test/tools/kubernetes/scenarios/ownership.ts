@@ -54,12 +54,17 @@ export const secureUpgrade: Scenario = {
     await steps.planned('upgrade a secure release', async () => {
       const tokens = await tokenIds(shell);
       const expectCertificateKept = await remember(shell, 'secret/raftdb-tls');
-      await shell.run(...manual('Upgrade'), 'helm test raftdb', writeAs(shell, 'shop'), writeAs(shell, 'former'));
+      await shell.run(
+        ...manual('kubernetes-operations#Upgrade'),
+        'helm test raftdb',
+        writeAs(shell, 'shop'),
+        writeAs(shell, 'former'),
+      );
       await expectCertificateKept();
       assert.equal(await tokenIds(shell), tokens);
     });
     await steps.planned('renew the certificate of the previous release', async () => {
-      await shell.run(...manual('Generated secrets'));
+      await shell.run(...manual('kubernetes#Generated secrets'));
       await shell.until('kubectl logs raftdb-0', /is renewed/);
     });
     await reinstall(context, `${helmInstall} ${secure} --wait`, 'raftdb-tls');

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { at } from '../../../../src/lib/assert.js';
-import { incident, manual } from '../manual.js';
+import { follow, manual } from '../manual.js';
 import {
   eviction,
   expectRefusal,
   expectVoters,
   helmInstall,
   helmUpgrade,
-  install,
+  installSecured,
   raftctl,
   untilReady,
 } from '../scenario.js';
@@ -18,19 +18,19 @@ export const lostVolume: Scenario = {
   name: 'lost-volume',
   async run(context) {
     const { shell, steps } = context;
-    await install(context);
+    await installSecured(context);
     await steps.fault('a volume is lost', async () => {
       await shell.run('kubectl delete pvc data-raftdb-1 --wait=false', 'kubectl delete pod raftdb-1');
       await shell.until('kubectl logs raftdb-1', /raftctl member replace raftdb-1/);
     });
     await steps.planned('restarts and evictions are refused meanwhile', async () => {
-      await expectRefusal(shell, at(manual('Memory'), 0), /would cost the quorum.*raftdb-1/);
+      await expectRefusal(shell, at(manual('kubernetes-operations#Memory'), 0), /would cost the quorum.*raftdb-1/);
       assert.match(await shell.refused(eviction(shell, 'raftdb-2')), /disruption budget/);
       // This restarts no pod.
       await shell.run(`${helmUpgrade} --set metrics.dashboard.enabled=true`);
     });
     await steps.planned('replace the volume', async () => {
-      await shell.run(...incident('Replace a volume on Kubernetes'));
+      await follow(shell, 'recovery-kubernetes#A lost node');
       await expectVoters(shell, 3);
     });
   },
@@ -42,10 +42,10 @@ export const lostQuorum: Scenario = {
   async run({ shell, steps, writer }) {
     const ca = await writeCertificate(shell);
     const token = await shell.run(
-      at(manual('TLS'), 0),
-      ...manual('Tokens').slice(0, 2),
+      at(manual('tls#On Kubernetes'), 0),
+      ...manual('tokens#On Kubernetes').slice(0, 2),
       `${helmInstall} --set tls.existingSecret=raftdb-tls --set tokens.existingSecret=raftdb-tokens --wait`,
-      at(manual('Tokens'), 3),
+      at(manual('tokens#On Kubernetes'), 3),
     );
     await writer.connect({ endpoints: 'https://raftdb:8091', tls: { ca }, token });
     const keptCount = await steps.planned('helm test with TLS and tokens', () => shell.run('helm test raftdb'));
@@ -56,9 +56,9 @@ export const lostQuorum: Scenario = {
         'kubectl delete pod raftdb-2',
       );
       await shell.until('kubectl get pods raftdb-0 raftdb-1 raftdb-2 --no-headers', /^raftdb-0 +0\/1/);
-      const advice = await shell.run(...manual('Recover from quorum loss'));
+      const advice = await follow(shell, 'recovery-kubernetes#Quorum loss');
       shell.env.TICKET = /recovery=(\S+)/.exec(advice)?.[1] ?? assert.fail(`no ticket in: ${advice}`);
-      await shell.run(...manual('Recover from quorum loss', 1));
+      await follow(shell, 'recovery-kubernetes#Quorum loss', [1]);
       await expectVoters(shell, 3);
     });
     await steps.planned('the survivor restarts beside the used ticket', async () => {

@@ -9,6 +9,7 @@ import {
   helmUpgrade,
   incarnationOf,
   install,
+  installSecured,
   nodePods,
   raftctl,
   untilReady,
@@ -39,7 +40,7 @@ export const upgrade: Scenario = {
         const scaleDown = `${helmUpgrade} --set-string image.tag="$TAG" --set replicaCount=1`;
         await expectRefusal(shell, scaleDown, /Upgrade them first/);
       }
-      await shell.run(...manual('Upgrade'));
+      await shell.run(...manual('kubernetes-operations#Upgrade'));
       await expectImage(options.image);
     });
     await steps.planned('roll back to it', async () => {
@@ -58,8 +59,8 @@ export const scale: Scenario = {
   name: 'scale',
   async run(context) {
     const { shell, steps } = context;
-    const commands = manual('Scale');
-    await install(context);
+    const commands = manual('kubernetes-operations#Scale');
+    await installSecured(context);
     const first = await incarnationOf(shell, 'pod raftdb-0');
     await steps.planned('3 to 5', async () => {
       await shell.run(at(commands, 0));
@@ -80,7 +81,7 @@ export const scale: Scenario = {
       await expectVoters(shell, 3);
     });
     await steps.planned('roll back to one node', async () => {
-      await shell.run(...manual('Upgrade', 1));
+      await shell.run(...manual('kubernetes-operations#Upgrade', 1));
       await expectVoters(shell, 1);
       await untilReady(shell, 1);
     });

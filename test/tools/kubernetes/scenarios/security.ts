@@ -13,21 +13,21 @@ export const security: Scenario = {
     const { shell, steps, writer } = context;
     const connection = { endpoints: 'https://raftdb:8091', tls: { ca: await writeCertificate(shell) } };
     await install(context);
-    await steps.planned('accept TLS', () => shell.run(...manual('TLS')));
+    await steps.planned('accept TLS', () => shell.run(...manual('tls#On Kubernetes')));
     await steps.planned('require TLS', async () => {
       await writer.connect(connection);
-      await shell.run(...manual('TLS', 1));
+      await shell.run(...manual('tls#On Kubernetes', 1));
       await shell.refused('kubectl exec writer -- raftctl --endpoints http://raftdb:8091 --timeout 2s status');
     });
     await steps.planned('introduce and require tokens', async () => {
-      await writer.connect({ ...connection, token: await shell.run(...manual('Tokens')) });
-      await shell.run(...manual('Tokens', 1), `${raftctl} status`);
+      await writer.connect({ ...connection, token: await shell.run(...manual('tokens#On Kubernetes')) });
+      await shell.run(...manual('tokens#On Kubernetes', 1), `${raftctl} status`);
       assert.match(await shell.refused('kubectl exec raftdb-0 -- env -u RAFTDB_TOKEN_FILE raftctl ls'), /token/);
     });
     await steps.planned('scale down, test and back up with both', async () => {
       await shell.run(`${helmUpgrade} --set replicaCount=1 --set backup.enabled=true --wait`);
       await expectVoters(shell, 1);
-      await shell.run('helm test raftdb', ...manual('Back up', 2));
+      await shell.run('helm test raftdb', ...manual('backups#Back up on Kubernetes', 2));
     });
   },
 };
