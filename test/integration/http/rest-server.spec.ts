@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -7,15 +7,14 @@ import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { RestServer } from '../../../src/http/server/rest-server.js';
-import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
+import { makeAuthority } from '../../../src/tls/issue-certificates.js';
 import { NodeTls } from '../../../src/tls/node-tls.js';
 import { until } from '../../support/eventually.js';
 import { defaultSettings, raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { listenOnLoopback } from '../../support/http/raw-http.js';
+import { valid, writeTlsFolder } from '../../support/tls-folder.js';
 
-const dayMs = 86_400_000;
-const valid = { notBefore: new Date(Date.now() - dayMs), notAfter: new Date(Date.now() + dayMs) };
 const authority = await makeAuthority('test', valid);
 const get = (path: string, headers = ''): string => `GET ${path} HTTP/1.1\r\nHost: a\r\n${headers}\r\n`;
 
@@ -27,9 +26,7 @@ describe.each(['TCP', 'TLS'])('a reset releases all that a %s connection holds',
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'raftdb-rest-server-'));
-    const { cert, key } = await issueCertificate(authority, ['127.0.0.1'], valid);
-    const files = { 'ca.crt': authority.cert, 'tls.crt': cert, 'tls.key': key };
-    await Promise.all(Object.entries(files).map(([name, text]) => writeFile(join(folder, name), text)));
+    await writeTlsFolder(folder, authority, ['127.0.0.1']);
     const settings = { ...defaultSettings(), ...(protocol === 'TLS' && { tlsDir: folder }) };
     http = await startHttp(settings, { tls: await NodeTls.open(settings) });
     raiseLevel(http.store);

@@ -17,9 +17,7 @@ import type { HttpHarness } from '../../support/http/http-harness.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import type { IssuedCertificate } from '../../../src/tls/issue-certificates.js';
 import { NodeTls } from '../../../src/tls/node-tls.js';
-
-const dayMs = 24 * 3_600_000;
-const valid = { notBefore: new Date(Date.now() - dayMs), notAfter: new Date(Date.now() + dayMs) };
+import { valid, writeTlsFolder } from '../../support/tls-folder.js';
 
 let folder: string;
 let authority: IssuedCertificate;
@@ -28,7 +26,6 @@ let http: HttpHarness | null = null;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raftdb-tls-'));
   authority = await makeAuthority('test', valid);
-  await writeFile(join(folder, 'ca.crt'), authority.cert);
   await renew();
 });
 
@@ -40,11 +37,8 @@ afterEach(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 /** Gives the node a new certificate. @returns It. */
-async function renew(names = ['localhost', '127.0.0.1']): Promise<IssuedCertificate> {
-  const issued = await issueCertificate(authority, names, valid);
-  await writeFile(join(folder, 'tls.crt'), issued.cert);
-  await writeFile(join(folder, 'tls.key'), issued.key);
-  return issued;
+function renew(names = ['localhost', '127.0.0.1']): Promise<IssuedCertificate> {
+  return writeTlsFolder(folder, authority, names);
 }
 
 /** Starts a node with the folder. @returns Its port and its certificates. */
