@@ -261,7 +261,7 @@ export class RaftdbClient extends Reader {
    *
    * - One client's updates of a key run one at a time, so `updater` must not update the same key. Among the client's
    *   other writes to the key, an update takes its place when `updater` returns, not when you call `update`.
-   * - The key keeps its expiry or lease, unless the option `ttl` or `lease` replaces it.
+   * - The key keeps its expiry or lease, unless the option `ttl` or `lease` replaces it at each update.
    * - A key that has expired is missing, and the next update creates a permanent one. For a counter with a time window,
    *   pass `{ ttl: '1m', keepTtl: true }`.
    * - Updates slow down when many clients change one key. With ten that do so constantly, one call in a hundred takes
@@ -388,7 +388,8 @@ export class RaftdbClient extends Reader {
    * after the client's `timeoutMs`, or after about 20 seconds if the nodes respond but have no leader.
    *
    * The client cannot renew the lock while the event loop is blocked. The lock is also lost if the machine is
-   * suspended, or its clock is set forward, beyond the expiry.
+   * suspended, or its clock is set forward, beyond the expiry. An administrator or a restore can take it away too, and
+   * the next holder then starts at once (`docs/reference/locks.md#when-a-lock-is-lost`).
    *
    * @throws RaftdbError `LOCKED` if another client holds the lock until `waitMs` ends, or `LOCK_LOST` if the lock is
    *   lost before the work ends.
@@ -420,7 +421,8 @@ export class RaftdbClient extends Reader {
    *
    * - No node responds to the first request.
    * - The store refuses the request, for example for lack of permission.
-   * - The work throws while this client is still the leader, unless the error is that of an outage or a full store.
+   * - The work throws while this client still leads. A `RaftdbError` for an outage, a full store or a lost lock only
+   *   starts a new campaign.
    */
   elect(name: string, work: LockWork<unknown>): Election;
   elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Election;

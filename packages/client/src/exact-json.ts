@@ -10,9 +10,10 @@ export interface RawJson {
 /**
  * Wraps JSON text, so that a client with {@link exactJson} writes it unchanged: `put(key, rawJson(text))`.
  *
- * @param text - Valid JSON. The client refuses anything but `null` itself that serializes as `null`.
+ * @param text - Valid JSON.
  */
 export function rawJson(text: string): RawJson | null {
+  // The client refuses anything but `null` itself that serializes as `null`.
   return text === 'null' ? null : { [source]: text };
 }
 

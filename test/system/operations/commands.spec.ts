@@ -93,10 +93,18 @@ describeIf(hasProgram('age') && hasProgram('curl'))('the procedures for machines
     expect(await voters()).toEqual(hosts);
   });
 
-  it('renew the certificates', async () => {
-    await machines.follow(operation('tls', 'Renew certificates'));
-    await until(async () => (await machines.run('ssh host-01 cat log')).includes('is renewed'));
-    expect(await read('host-01')).toBe('world');
+  it('renew the certificates, and replace the CA', async () => {
+    await machines.run('cp certs/ca.crt former.crt');
+    const renewals = (host: string): Promise<string> => machines.run(`ssh ${host} grep -c "'is renewed'" log || true`);
+    for (const step of [...operation('tls', 'Renew certificates'), ...operation('tls', 'Replace the CA')]) {
+      const before = await Promise.all(hosts.map(renewals));
+      await machines.follow([step]);
+      for (const [index, host] of hosts.entries()) {
+        await until(async () => (await renewals(host)) !== before[index]);
+        expect(await read(host)).toBe('world');
+      }
+    }
+    await expect(machines.run('raftctl --cacert former.crt --timeout 2s status')).rejects.toThrow(/certificate/);
   });
 
   it('manage tokens, and reset the root token', async () => {
@@ -185,6 +193,7 @@ describeIf(hasProgram('age') && hasProgram('curl'))('the procedures for machines
       ...operation('machines', 'Prepare the machines'),
       at(operation('machines', 'Upgrade'), 0),
       ...operation('recovery-machines', 'A lost cluster'),
+      ...operation('recovery-machines', 'A lost admin machine'),
     ].map(({ script }) => script);
     const scripts = ['machines', 'backups', 'recovery-machines', 'tls', 'tokens', 'jwts']
       .flatMap((page) => commandsOf(`docs/operations/${page}.md`))

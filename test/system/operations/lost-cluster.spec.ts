@@ -39,13 +39,15 @@ async function drill(settings: readonly string[], dropDatabase?: () => Promise<u
       await dropDatabase?.();
       // The admin machine is lost too.
       await cluster.run(
-        'find . -mindepth 1 ! -name backup.key ! -name secrets.tar.age -delete',
+        'mv backup.key secrets.tar.age ~ && cd && rm -r raftdb-admin',
         'unset BACKUPS RAFTDB_ENDPOINTS RAFTDB_CACERT RAFTDB_TOKEN_FILE',
       );
     },
     rebuild: async (flags) => {
-      await cluster.run(`echo '${flags}' > flags.yaml`);
-      await cluster.follow(operation('recovery-machines', 'A lost cluster'));
+      const admin = operation('recovery-machines', 'A lost admin machine');
+      await cluster.follow(admin.slice(0, 1));
+      await cluster.run('mv ~/backup.key ~/secrets.tar.age .', `echo '${flags}' > flags.yaml`);
+      await cluster.follow([...admin.slice(1), ...operation('recovery-machines', 'A lost cluster')]);
     },
   });
   return cluster.run('raftctl status');

@@ -32,7 +32,9 @@ export class Machines {
 
   constructor() {
     const [home, bin] = [join(this.folder, 'admin'), join(this.folder, 'bin')];
-    [home, bin].forEach((folder) => mkdirSync(folder));
+    [home, bin].forEach((folder) => {
+      mkdirSync(folder);
+    });
     allHosts.forEach((host) => {
       this.prepare(host);
     });

@@ -22,9 +22,8 @@ Encryption:
   backup has data and tokens stay readable, for --keep and the safeguards.
 
 Safeguards:
-  If a cluster loses its data, its scheduled backups keep running, and are empty. raftctl prevents
-  them from displacing the good ones. A backup counts as empty if all its keys have a lease or TTL,
-  as locks and registrations do.
+  An empty backup does not displace one with data. A backup counts as empty if all its keys have a
+  lease or TTL, as locks and registrations do.
 
   If backup refuses, it exits with 1 and says what would be lost, such as data, tokens or
   encryption. Restore the cluster first, or back up to another location. Pass --force only if you
@@ -55,8 +54,8 @@ S3 settings:
 
 S3 limits:
   A backup in S3 can be up to 78 GiB. An S3 request fails after three attempts that each stall for
-  two minutes. The tests use SeaweedFS with access keys, and AWS itself is untested. The IAM
-  actions and the lifecycle rule that a bucket needs are in docs/operations/backups.md.
+  two minutes. The IAM actions and the lifecycle rule that a bucket needs are in
+  docs/operations/backups.md.
 
 Temporary files:
   A node closes the connection if raftctl reads nothing of a backup for a minute, which can happen

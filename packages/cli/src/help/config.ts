@@ -20,9 +20,11 @@ Dry runs:
   document ends up in the nodes' Raft logs.
 
 Output:
-  With -o json, those three commands print key, dryRun, concealed, changed, revision and changes.
-  Each change has a type (added, changed or deleted), a JSON Pointer as path, and previous and
-  value where they exist. Every diff shows only paths if the key's schema conceals its value
+  With -o json, config apply, config set and rollback KEY print key, dryRun, concealed, changed,
+  revision and changes. Each change has a type (added, changed or deleted), a JSON Pointer as path,
+  and previous and value where they exist.
+
+  Every diff shows only paths if the key's schema conceals its value
   (docs/guides/secrets.md).`;
 
 const sharedRules = 'For concurrent changes, --dry-run and the output, see raftctl config --help.';

@@ -12,8 +12,8 @@ The content:
 
 The command:
   The command is optional. It runs once at the start, even if the file was current, and after each
-  change of the file. raftctl reports what it does on standard error. With --once, it fails if the
-  key is missing, the store is down or the command fails.
+  change of the file. raftctl reports what it does on standard error. With --once, raftctl fails
+  if the key is missing, the store is down or the command fails.
 
 What raftctl does when:
   the key is missing or deleted   It keeps the file, and waits for the key.

@@ -11,7 +11,10 @@
  */
 export type CopyFailure = 'missing' | 'exists' | 'tooLarge' | 'invalid' | 'locked' | 'changed' | 'partial';
 
-/** A copy or move that was refused or stopped. Unless the reason is `partial`, nothing was changed. */
+/**
+ * A copy or move that was refused or stopped. Its `reason` is a {@link CopyFailure}. Unless that is `partial`, nothing
+ * was changed.
+ */
 export class CopyError extends Error {
   override readonly name = 'CopyError';
 

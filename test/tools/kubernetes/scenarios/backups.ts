@@ -33,9 +33,7 @@ export const s3Backups: Scenario = {
       assert.equal(listed.Contents?.length, 2);
     });
     await steps.planned('preview and restore a folder', async () => {
-      const preview = restore.map((command) =>
-        command.replace('RESTORE=latest', 'RESTORE_PREFIX=shops/ RESTORE_FLAGS=--dry-run'),
-      );
+      const preview = manual('backups#Restore a folder on Kubernetes');
       await shell.run(`${raftctl} del --prefix shops/`);
       assert.match(await shell.run(...preview.slice(0, -1)), /shops\/berlin/);
       assert.equal(await shell.run(...preview.slice(-1), `${raftctl} ls shops/`), '');

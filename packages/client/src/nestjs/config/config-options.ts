@@ -36,7 +36,7 @@ export interface StoredConfigOptions<Values> {
    * values at startup. Use a separate file for each key. A Kubernetes `emptyDir` lasts only as long as its pod.
    */
   readonly copyFile?: string | undefined;
-  /** How long a node may take to respond at startup. */
+  /** How long a node may take to respond at startup, in milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
 }
 
