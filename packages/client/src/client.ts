@@ -81,7 +81,7 @@ export interface ClientOptions {
    *   the client cannot release the lock, which expires instead.
    */
   readonly tokenFile?: string | undefined;
-  /** A prefix for all keys and lock names, as with {@link RaftdbClient.namespace}. */
+  /** A prefix for all keys and lock names, as with the method `namespace`. */
   readonly namespace?: string | undefined;
   /** The certificates for a private CA or for mutual TLS. See {@link TlsOptions}. */
   readonly tls?: TlsOptions | undefined;
