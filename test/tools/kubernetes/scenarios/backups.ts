@@ -26,9 +26,13 @@ export const s3Backups: Scenario = {
     });
     await shell.run(`${raftctl} put shops/berlin open`);
     const backUp = manual('backups#Back up on Kubernetes', 2);
-    const keptCount = await steps.planned('back up to S3 twice', () => shell.run(...backUp, ...backUp));
-    await steps.planned('a third backup evicts the first', async () => {
+    const keptCount = await steps.planned('back up to S3 twice', async () => {
       await follow(shell, 'backups#Back up on Kubernetes', [2]);
+      await shell.run(...backUp);
+    });
+    await steps.planned('a third backup evicts the first', async () => {
+      assert.match(await shell.run(...backUp.slice(0, -1)), /deleted 1 old backup$/);
+      await shell.run(...backUp.slice(-1));
       const listed = await s3.client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: 'raftdb/' }));
       assert.equal(listed.Contents?.length, 2);
     });
