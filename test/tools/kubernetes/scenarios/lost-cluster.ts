@@ -7,6 +7,7 @@ import type { Scenario } from '../scenario.js';
 import { enableBackups, provideS3, restore } from './backups.js';
 
 const inPod = 'kubectl exec --stdin writer --';
+const decryptSecrets = 'age --decrypt --identity backup.key secrets.json.age';
 
 /** The application runs in the writer's pod, which is all that survives in the namespace. */
 export const lostCluster: Scenario = {
@@ -23,10 +24,13 @@ export const lostCluster: Scenario = {
       ...manual('backups#Save the secrets of a release'),
     );
     // A rehearsal creates the secrets in another namespace.
-    assert.doesNotMatch(
-      await shell.run('age --decrypt --identity backup.key secrets.yaml.age'),
-      /^ +(namespace|uid):/m,
+    assert.equal(
+      await shell.run(
+        `${decryptSecrets} | kubectl create --namespace other --dry-run=client --output name --filename -`,
+      ),
+      'secret/raftdb-ca\nsecret/raftdb-root-token\nsecret/raftdb-s3',
     );
+    assert.doesNotMatch(await shell.run(decryptSecrets), /"(namespace|uid)":/);
     const pods = [0, 1, 2].map((pod) => `raftdb-${pod}.raftdb-peers.${shell.name}.svc.cluster.local`);
     const { leaderFences, statuses } = await runDrill({
       endpoints: ['https://raftdb:8091'],
