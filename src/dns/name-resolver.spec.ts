@@ -113,6 +113,13 @@ it('looks up one slow name at a time, and other names at once', async () => {
   expect(queried).toEqual(['a', 'c', 'b']);
 });
 
+it('does not prefetch at once, so that no lookup delays the exit of a short program', async () => {
+  const stop = resolver.prefetch(['a', 'b']);
+  await advance(0);
+  stop();
+  expect(queried).toEqual([]);
+});
+
 it('forgets the least recently used of more than 1000 names', async () => {
   await resolveWithin(0, 'a');
   await resolveWithin(0, 'b');
