@@ -2,12 +2,16 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { listJobs, RaftdbClient } from 'raftdb-client';
+import type { JobRun } from 'raftdb-client';
 import { readLabel } from '../../../packages/cli/src/backups/age/label.js';
+import { systemRuntime } from '../../../packages/client/src/runtime.js';
 import { at } from '../../../src/lib/assert.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nodes.js';
 import type { NamedNode } from '../../support/golden/named-nodes.js';
 import { backupFiles } from '../../support/golden/backups.js';
 import { goldenData } from '../../support/golden/golden-files.js';
+import { jobName, jobOptions } from '../../support/golden/jobs.js';
 import { files, parts } from '../../support/golden/level-6.js';
 import { keptKeys, routes } from '../../support/golden/level-7.js';
 import type { GoldenCluster, GoldenState, GoldenVersion } from '../../support/golden/read-back.js';
@@ -90,6 +94,28 @@ async function expectFirstVersions(node: NamedNode, { level = 0 }: GoldenVersion
   }
 }
 
+/** The client repeats the interrupted attempt of each job, and then makes the requested run. */
+async function expectJobsToContinue(node: NamedNode): Promise<void> {
+  const reader = new RaftdbClient(node.clientOptions);
+  const jobs = await listJobs(reader).finally(() => reader.close());
+  const { cron, timeZone, value: host } = jobOptions;
+  const run = { status: 'interrupted', attempt: 2, manual: true, host };
+  expect(jobs).toMatchObject(parts.map((part) => ({ name: jobName(part), cron, timeZone, triggered: true, run })));
+
+  for (const job of jobs) {
+    // At a later date, an occurrence would replace the run.
+    const nowMs = Date.parse(job.run?.endedAt ?? '');
+    const store = new RaftdbClient({ ...node.clientOptions, runtime: { ...systemRuntime, dateMs: () => nowMs } });
+    const runs: JobRun[] = [];
+    void store.schedule(job.name, jobOptions, (_held, each) => runs.push(each));
+    await node.until(() => Promise.resolve(runs.length >= 2), 'running the job').finally(() => store.close());
+    expect(runs).toEqual([
+      { dueAt: new Date(job.run?.dueAt ?? ''), attempt: 2, manual: true },
+      { dueAt: new Date(nowMs), attempt: 1, manual: true },
+    ]);
+  }
+}
+
 describe.each(goldenData())(
   'nodes on copies of the data that version $expected.version left',
   ({ folder, expected }) => {
@@ -169,6 +195,13 @@ describe.each(goldenData())(
         }
       },
     );
+
+    if (expected.alone.state.keys.some(({ key }) => key.startsWith('jobs/'))) {
+      it('let the client continue its jobs', async () => {
+        await startOn('alone');
+        await expectJobsToContinue(at(nodes, 0));
+      });
+    }
 
     if (hasLeasesAndTokens) {
       it.each(backups)('restore $file at level $level, and take writes over a restart', async (backup) => {

@@ -31,6 +31,7 @@ import { PostgresFixture } from '../storage/postgres-fixture.js';
 import { writeBackups } from './backups.js';
 import { Coordination } from './coordination.js';
 import { goldenFolder } from './golden-files.js';
+import { writeJob } from './jobs.js';
 import { Level6 } from './level-6.js';
 import { Level7 } from './level-7.js';
 import { Level8 } from './level-8.js';
@@ -169,6 +170,7 @@ async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): 
     await level6.writeAll('snapshot');
     await level7.writeAll('snapshot');
     await level8.writeAll('snapshot');
+    await writeJob(first, texts, 'snapshot');
     const { appliedIndex } = (await statusOf(first)).raft;
     for (let number = 0; !(await haveSnapshots(nodes, appliedIndex)); number += 1) {
       assert(number < fillsMax, 'a snapshot comes in time');
@@ -180,6 +182,7 @@ async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): 
     await level6.writeAll('tail');
     await level7.writeAll('tail');
     await level8.writeAll('tail');
+    await writeJob(first, texts, 'tail');
     if (last !== first) {
       // The restart keeps its write-ahead log short.
       await last.stop('SIGTERM');

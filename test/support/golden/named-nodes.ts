@@ -37,6 +37,11 @@ export class NamedNode extends NodeProcess {
     return `http://${this.httpBind}`;
   }
 
+  /** The options of a client that uses this node with the root token. */
+  get clientOptions(): { readonly endpoints: string; readonly token: string } {
+    return { endpoints: this.url, token: `root.${rootSecret}` };
+  }
+
   /** Sends the root token, if the node has one and the request has no other. */
   override json(path: string, init?: RequestInit): ReturnType<NodeProcess['json']> {
     return super.json(path, {
@@ -59,8 +64,8 @@ export class NamedNode extends NodeProcess {
 
   /** Runs the built raftctl against this node, with the root token. */
   raftctl(...args: readonly string[]): Promise<Run> {
-    const env = { RAFTDB_ENDPOINTS: this.url, RAFTDB_TOKEN: `root.${rootSecret}` };
-    return endOf(startIn(dirname(this.dataDir), args, env));
+    const { endpoints, token } = this.clientOptions;
+    return endOf(startIn(dirname(this.dataDir), args, { RAFTDB_ENDPOINTS: endpoints, RAFTDB_TOKEN: token }));
   }
 
   async download(path: string): Promise<Buffer> {

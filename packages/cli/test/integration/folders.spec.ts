@@ -250,7 +250,7 @@ it('conceals a value whose schema only the backup has', async () => {
   expect([out.includes('db1'), out.includes('hunter2')]).toEqual([true, false]);
 });
 
-it.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'])(
+it.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'])(
   'reads the same keys from a backup of %s as a full restore',
   async (version) => {
     const backup = readFileSync(`test/support/golden/${version}/alone.backup`);
