@@ -103,4 +103,5 @@ export const requests: readonly Request[] = [
   ['GET', '/key?prefix=foo&deleted=true'],
   ['GET', '/key?deleted=true&countOnly=true'],
   ['GET', '/backup?tokens=true'],
+  ['GET', '/cluster/warnings'],
 ];
