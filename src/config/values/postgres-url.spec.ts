@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, expect, it } from '@jest/globals';
-import { driverParameters, faultOfPostgresUrl, notesOfPostgresUrl } from './postgres-url.js';
+import { driverParameters, faultOfPostgresUrl, notesOfPostgresUrl, standardPostgresUrl } from './postgres-url.js';
 
 /** A file that is there, for what only looks whether it can be read. */
 const file = encodeURIComponent(import.meta.filename);
@@ -23,6 +23,16 @@ describe('the URL of a Postgres server', () => {
     ' postgres://db/app\r\n',
   ])('is right as %j', (url) => {
     expect(faultOfPostgresUrl(url)).toBeNull();
+    expect(standardPostgresUrl(url)).toBe(url.trim());
+  });
+
+  it.each([
+    ['postgres://app@/db?host=/socket', 'postgres:///db?host=%2Fsocket&user=app'],
+    ['postgresql://app:a%26b@c@:5433/db?host=/s', 'postgresql:///db?host=%2Fs&user=app&password=a%26b%40c&port=5433'],
+    ['postgres://:5433/db?host=/s', 'postgres:///db?host=%2Fs&port=5433'],
+    [' postgres://app@?host=/s&user=other\r\n', 'postgres:///?host=%2Fs&user=other'],
+  ])('is right without a host as %j', (url, standard) => {
+    expect([faultOfPostgresUrl(url), standardPostgresUrl(url)]).toEqual([null, standard]);
   });
 
   it.each([
@@ -49,14 +59,22 @@ describe('the URL of a Postgres server', () => {
     expect(faultOfPostgresUrl(url)).toContain(words);
   });
 
-  it.each(['geheim%', '%zzgeheim', '%E9geheim', '12#geheim', '12/geheim', '12?geheim', 'geheim#1', 'geheim/1'])(
-    'is refused for the password %s, which is not repeated',
-    (password) => {
-      const fault = faultOfPostgresUrl(`postgres://app:${password}@db/app`);
-      expect(fault).toContain('write %25 for %, %2F for /, %3F for ?, %23 for #');
-      expect(fault).not.toContain('geheim');
-    },
-  );
+  it.each([
+    'geheim%',
+    '%zzgeheim',
+    '%E9geheim',
+    '12#geheim',
+    '12/geheim',
+    '12?geheim',
+    'geheim#1',
+    'geheim/1',
+    'a@/geheim',
+    'a@?geheim',
+  ])('is refused for the password %s, which is not repeated', (password) => {
+    const fault = faultOfPostgresUrl(`postgres://app:${password}@db/app`);
+    expect(fault).toContain('write %25 for %, %2F for /, %3F for ?, %23 for #');
+    expect(fault).not.toContain('geheim');
+  });
 
   it('gives a line to what changes nothing, and to a word of TLS that the driver does not know', () => {
     const notes = notesOfPostgresUrl('postgres://db/app?sslmode=Require&connect_timeout=10&application_name=x');

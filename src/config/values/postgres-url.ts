@@ -56,6 +56,11 @@ const ignored = [
 /** The driver reads any other word as the strictest mode. */
 const sslModes = ['disable', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify'];
 const sslValues = ['true', '1', '0', 'no-verify'];
+
+/** The start of a URL with credentials or a port but no host, as for a Unix socket. Postgres allows that, but `URL` does not. */
+const withoutHost = /^\w+:\/\/(?:[^/?#]*@(?=(?::\d*)?(?:[/?]|$))|(?=:\d+(?:[/?]|$)))/;
+const placeholderHost = 'none.invalid';
+
 const encoded = 'in a user name and a password write %25 for %, %2F for /, %3F for ?, %23 for # and %40 for @';
 
 /**
@@ -75,11 +80,29 @@ export function faultOfPostgresUrl(text: string): string | null {
   if (hostsOf(trimmed).includes(',')) {
     return 'it names several hosts: name one';
   }
-  const url = parseUrl(trimmed);
+  const url = parseUrl(withPlaceholderHost(trimmed));
   if (url === null) {
     return `it is not a URL: ${encoded}`;
   }
   return faultOfAddress(url) ?? faultOfParameters(url) ?? faultOfFiles(url);
+}
+
+/** The URL in a form that `URL` reads: without a host, its credentials and port become parameters. Undefined if it is wrong. */
+export function standardPostgresUrl(text: string): string | undefined {
+  if (faultOfPostgresUrl(text) !== null) {
+    return undefined;
+  }
+  const trimmed = text.trim();
+  if (!withoutHost.test(trimmed)) {
+    return trimmed;
+  }
+  const { protocol, username, password, port, pathname, searchParams } = new URL(withPlaceholderHost(trimmed));
+  for (const [name, value] of Object.entries({ user: username, password, port })) {
+    if (value !== '' && !searchParams.has(name)) {
+      searchParams.set(name, decodeURIComponent(value));
+    }
+  }
+  return `${protocol}//${pathname || '/'}?${searchParams.toString()}`;
 }
 
 /** Lines for the log about parameters of a correct URL. */
@@ -110,6 +133,10 @@ function faultOfFiles({ searchParams }: URL): string | null {
   return null;
 }
 
+function withPlaceholderHost(url: string): string {
+  return url.replace(withoutHost, `$&${placeholderHost}`);
+}
+
 /** The part of a URL between the credentials and the path. */
 function hostsOf(url: string): string {
   const [authority = ''] = url.replace(/^\w+:\/\//, '').split(/[/?#]/, 1);
@@ -121,7 +148,8 @@ function faultOfAddress(url: URL): string | null {
     return `it has a "%" that does not start an encoded character: ${encoded}`;
   }
   // The rest of the password after such a character is read as another part of the URL, and the start of it as the host.
-  const isCut = url.port !== '' && url.username === '' && url.pathname.includes('@');
+  const isHostOdd = (url.port !== '' && url.username === '') || url.hostname === placeholderHost;
+  const isCut = isHostOdd && url.pathname.includes('@');
   if (isCut || url.hash.includes('@') || [...url.searchParams.keys()].some((name) => name.includes('@'))) {
     return `it has a "/", "?" or "#" before the host: ${encoded}`;
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { faultOfIssuers } from './jwt-issuers.js';
 import { parsePath } from './path-value.js';
-import { faultOfPostgresUrl } from './postgres-url.js';
+import { standardPostgresUrl } from './postgres-url.js';
 import type { TextForm } from './setting-row.js';
 import { pasteErrorIn } from './paste-errors.js';
 
@@ -24,7 +24,7 @@ export function parseText(form: TextForm, text: string): string | undefined {
   const trimmedUnless = (fault: string | null): string | undefined => (fault === null ? text.trim() : undefined);
   switch (form) {
     case 'postgresUrl':
-      return trimmedUnless(faultOfPostgresUrl(text));
+      return standardPostgresUrl(text);
     case 'secret':
       return text === '' || endsWithLineEnd(text) ? undefined : text;
     case 'secretFile': {
