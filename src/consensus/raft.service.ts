@@ -147,6 +147,11 @@ export class RaftService {
     }, options);
   }
 
+  /** Whether this node has loaded its data again, and its state is still behind what it had before. */
+  get isReplaying(): boolean {
+    return this.stateMachine.revision() < this.replica.shownRevision;
+  }
+
   /** Calls `listener` whenever the state of this node has changed. */
   onApplied(listener: () => void): void {
     this.replica.onApplied.push(listener);
@@ -381,7 +386,7 @@ export class RaftService {
     if (this.lifecycle.phase !== 'storageUnavailable' && this.replica.exclusion === null) {
       this.runningNode();
     }
-    if (this.stateMachine.revision() < this.replica.shownRevision) {
+    if (this.isReplaying) {
       throw this.startingError('this node is replaying its log');
     }
   }

@@ -108,7 +108,7 @@ export class QuotaService implements PeriodicTask {
     if (alarm !== null && this.warnedAtMs === null) {
       this.warnedAtMs = performance.now();
       this.raft.recordWarning(alarm.detail);
-    } else if (this.warnedAtMs !== null && usedBytes < limitBytes * alarmParts.rearmed) {
+    } else if (this.warnedAtMs !== null && usedBytes < limitBytes * alarmParts.rearmed && !this.raft.isReplaying) {
       this.warnedAtMs = null;
       this.raft.recordEvent(`the store has room again: it uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}`);
     }

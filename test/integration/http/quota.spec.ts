@@ -59,6 +59,24 @@ describe('a cluster with a quota', () => {
     expect(body).toContain('raftdb_store_limit_bytes 50000\n');
   });
 
+  it('logs that there is room again after a delete, but not while the node reloads its data', async () => {
+    const lines: string[] = [];
+    const record = (line: string) => lines.push(line);
+    Object.assign(http.raft, { recordWarning: record, recordEvent: record });
+    const quota = http.app.get(QuotaService);
+    await write('a', 'b', 'c', 'd');
+    await quota.run();
+
+    await ask('DELETE', '/key/a');
+    Object.assign(http.raft, { isReplaying: true });
+    await quota.run();
+    expect(lines).toEqual([expect.stringContaining('80 % of its quota')]);
+
+    Object.assign(http.raft, { isReplaying: false });
+    await quota.run();
+    expect(lines.slice(1)).toEqual([expect.stringContaining('has room again')]);
+  });
+
   it('restores the backup of a full store only after its keys are deleted', async () => {
     await write('a', 'b', 'c', 'd', 'e');
     const { rawPayload: payload } = await http.app.inject({ url: '/backup' });
