@@ -23,6 +23,9 @@ const startPauseMs = 200;
 /** Pauses between attempts to open a storage that has become unavailable. */
 const outagePauses = { firstMs: 50, maxMs: 2000 };
 
+/** An outage within this time of the last one continues its pauses: a storage can open, and then fail every write. */
+const relapseMs = 10_000;
+
 /** Free space that a storage needs before it is opened again after a write found none: one full batch of entries fits in. */
 const capacityBytesMin = 4 * 2 ** 20;
 
@@ -31,7 +34,9 @@ const capacityBytesMin = 4 * 2 ** 20;
 export class StateLoader {
   private readonly logger = new Logger('Node');
   private readonly signal: AbortSignal;
+  private readonly backoff = new Backoff(outagePauses, Math);
   private latestOutage: Outage | null = null;
+  private backSinceMs = -Infinity;
 
   constructor(
     @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
@@ -75,20 +80,23 @@ export class StateLoader {
   async loadAfterOutage(cause: Outage): Promise<LoadedState> {
     const sinceMs = this.clock.nowMs();
     const log = new ThrottledLogger(this.logger, performance);
-    const backoff = new Backoff(outagePauses, Math);
+    if (sinceMs - this.backSinceMs > relapseMs) {
+      this.backoff.reset();
+    }
     let result: LoadedState | Outage = cause;
     while (isOutage(result)) {
       this.latestOutage = result;
       log.onChange('warn', `the storage is unavailable; the node waits for it: ${result.message}`, {
         subject: 'outage',
       });
-      await sleep(backoff.nextMs(), undefined, { ref: false, signal: this.signal });
+      await sleep(this.backoff.nextMs(), undefined, { ref: false, signal: this.signal });
       if (!result.isFull || (await this.hasCapacity())) {
         result = await this.tryLoad();
       }
     }
     this.latestOutage = null;
-    this.logger.log(`the storage is back after ${Math.round(this.clock.nowMs() - sinceMs)} ms`);
+    this.backSinceMs = this.clock.nowMs();
+    this.logger.log(`the storage is back after ${Math.round(this.backSinceMs - sinceMs)} ms`);
     return result;
   }
 
