@@ -5,12 +5,9 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../ports.js';
-import { hasProgram } from '../optional.js';
 
 const debianProgram = '/usr/sbin/pgbouncer';
-const program = process.env.PGBOUNCER ?? (existsSync(debianProgram) ? debianProgram : 'pgbouncer');
-
-export const hasPgBouncer = hasProgram(program);
+export const pgBouncerProgram = process.env.PGBOUNCER ?? (existsSync(debianProgram) ? debianProgram : 'pgbouncer');
 
 /** A PgBouncer process in front of one database. */
 export class PgBouncer {
@@ -32,11 +29,11 @@ export class PgBouncer {
     writeFileSync(file, ['[databases]', `* = ${target}`, '[pgbouncer]', ...listener, ...settings, ''].join('\n'));
     // PgBouncer refuses to run as root.
     const user = process.getuid?.() === 0 ? ['--user', 'nobody'] : [];
-    const child = spawn(program, [...user, file], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(pgBouncerProgram, [...user, file], { stdio: ['ignore', 'ignore', 'pipe'] });
     await new Promise<void>((resolve, reject) => {
       let output = '';
       child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-        output += chunk;
+        output = `${output}${chunk}`.slice(-10_000);
         if (output.includes('process up')) {
           resolve();
         }
@@ -47,6 +44,21 @@ export class PgBouncer {
     });
     url.port = String(port);
     return new PgBouncer(url.href, child, folder);
+  }
+
+  /** `PAUSE`: sessions that exist continue, and new ones wait for {@link resume}. */
+  pause(): void {
+    this.child.kill('SIGUSR1');
+  }
+
+  /** Stops the process, so that all sessions wait for {@link resume}. */
+  freeze(): void {
+    this.child.kill('SIGSTOP');
+  }
+
+  resume(): void {
+    this.child.kill('SIGCONT');
+    this.child.kill('SIGUSR2');
   }
 
   async stop(): Promise<void> {

@@ -1,11 +1,12 @@
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess, SpawnOptions } from 'node:child_process';
-import { chmodSync, chownSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, chownSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { POSTGRES_MISSING, postgresFolder, serverUser } from './postgres-program.js';
+import { postgresProgram, serverUser } from './postgres-program.js';
 
-const READY = 'database system is ready to accept connections';
+/** A standby continues this line with other words than a primary. */
+const READY = 'database system is ready to accept';
 
 /** Where a server has its data and who may use it. */
 export interface ServerPlan {
@@ -17,6 +18,8 @@ export interface ServerPlan {
   readonly settings: readonly string[];
   /** An `nsenter` command that puts the server into other namespaces. */
   readonly launcher?: readonly string[];
+  /** Receives the log of the server. */
+  readonly logFile?: string;
 }
 
 /** A Postgres server that runs as a child of this process. It can be stopped and started on the same data. */
@@ -27,7 +30,7 @@ export class PostgresProcess {
 
   /** Starts the server, after making its data where there are none. Resolves when it takes connections. */
   async start(): Promise<void> {
-    const { folder, port, settings } = this.plan;
+    const { folder, port, settings, logFile } = this.plan;
     if (!existsSync(join(folder, 'data', 'PG_VERSION'))) {
       await this.initialise();
     }
@@ -39,6 +42,11 @@ export class PostgresProcess {
     const killWithParent = (): void => void child.kill('SIGQUIT');
     process.once('exit', killWithParent);
     child.once('exit', () => process.removeListener('exit', killWithParent));
+    if (logFile !== undefined) {
+      child.stderr?.on('data', (chunk: string) => {
+        appendFileSync(logFile, chunk);
+      });
+    }
     this.child = child;
     await ready(child);
   }
@@ -58,11 +66,11 @@ export class PostgresProcess {
     const [launcher, ...flags] = this.plan.launcher ?? [];
     const user = serverUser();
     if (launcher === undefined) {
-      return spawn(pathOf('postgres'), args, { ...user, ...options });
+      return spawn(postgresProgram('postgres'), args, { ...user, ...options });
     }
     // Entering a namespace needs the privileges that the server must not have.
     const asUser = user === null ? [] : [`--setuid=${user.uid}`, `--setgid=${user.gid}`];
-    return spawn(launcher, [...flags, ...asUser, pathOf('postgres'), ...args], options);
+    return spawn(launcher, [...flags, ...asUser, postgresProgram('postgres'), ...args], options);
   }
 
   private async initialise(): Promise<void> {
@@ -80,17 +88,9 @@ export class PostgresProcess {
     }
     const access = [`--username=${user}`, `--pwfile=${passwordFile}`, '--auth=scram-sha-256'];
     const args = [`--pgdata=${data}`, ...access, '--no-sync', '--encoding=UTF8', '--locale=C'];
-    await promisify(execFile)(pathOf('initdb'), args, { ...owner });
+    await promisify(execFile)(postgresProgram('initdb'), args, { ...owner });
     rmSync(passwordFile);
   }
-}
-
-function pathOf(program: string): string {
-  const folder = postgresFolder();
-  if (folder === null) {
-    throw new Error(POSTGRES_MISSING);
-  }
-  return join(folder, program);
 }
 
 /** Resolves when the server takes connections. @throws Error with what it wrote, if it ends before. */

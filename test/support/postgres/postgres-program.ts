@@ -1,9 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
 
 /** Where Debian's packages put the programs: a folder for each version. */
 const DEBIAN_FOLDER = '/usr/lib/postgresql';
+
+const initdb = process.platform === 'win32' ? 'initdb.exe' : 'initdb';
 
 /** What to do where {@link postgresFolder} finds none. */
 export const POSTGRES_MISSING =
@@ -16,8 +18,16 @@ export const POSTGRES_MISSING =
 export function postgresFolder(): string | null {
   const named = process.env.POSTGRES_BIN;
   const folders = named === undefined ? [...(process.env.PATH ?? '').split(delimiter), ...debianFolders()] : [named];
-  const program = process.platform === 'win32' ? 'initdb.exe' : 'initdb';
-  return folders.find((folder) => existsSync(join(folder, program))) ?? null;
+  return folders.find((folder) => existsSync(join(folder, initdb))) ?? null;
+}
+
+/** The path of a program of Postgres. The PATH may have links to only some programs of the installation. */
+export function postgresProgram(name: string): string {
+  const folder = postgresFolder();
+  if (folder === null) {
+    throw new Error(POSTGRES_MISSING);
+  }
+  return join(dirname(realpathSync(join(folder, initdb))), name);
 }
 
 function debianFolders(): string[] {

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
+import { until } from '../eventually.js';
 import { freePorts } from '../ports.js';
 import { PostgresProcess } from './postgres-process.js';
 
@@ -15,6 +16,8 @@ export interface ServerOptions {
   readonly settings?: readonly string[];
   /** Where its data stay; without one they are removed at the end. */
   readonly folder?: string;
+  /** Receives the log of the server. */
+  readonly logFile?: string;
 }
 
 /** A Postgres server on this machine for tests and trials, or the one that RAFTDB_TEST_POSTGRES_URL names. */
@@ -25,7 +28,8 @@ export class PostgresServer {
   private constructor(
     readonly url: string,
     private readonly process: PostgresProcess | null,
-    private readonly folder: string,
+    /** Its data are in the subfolder `data`. */
+    readonly folder: string,
     private readonly isTemporary: boolean,
   ) {}
 
@@ -38,7 +42,7 @@ export class PostgresServer {
     const folder = options.folder ?? mkdtempSync(join(tmpdir(), 'raftdb-postgres-'));
     mkdirSync(folder, { recursive: true });
     const settings = options.settings ?? [];
-    const server = new PostgresProcess({ folder, port, user, password, settings });
+    const server = new PostgresProcess({ folder, port, user, password, settings, logFile: options.logFile });
     await server.start();
     const url = `postgres://${user}:${password}@127.0.0.1:${port}/${database}`;
     return new PostgresServer(url, server, folder, options.folder === undefined);
@@ -69,6 +73,36 @@ export class PostgresServer {
     } finally {
       await client.end();
     }
+  }
+
+  /** A session of the owner of everything, which the caller ends. */
+  async connect(): Promise<pg.Client> {
+    const client = new pg.Client({ connectionString: this.url, options: '-c statement_timeout=0' });
+    // The server may go away while nothing is asked; the next question tells.
+    client.on('error', () => undefined);
+    await client.connect();
+    return client;
+  }
+
+  /** Changes settings of the whole server, and reloads them. Null restores the default. */
+  async reload(settings: Readonly<Record<string, string | null>>): Promise<void> {
+    for (const [name, value] of Object.entries(settings)) {
+      await this.query(`ALTER SYSTEM SET ${name} = ${value === null ? 'DEFAULT' : pg.escapeLiteral(value)}`);
+    }
+    const loadTime = async (): Promise<unknown> =>
+      (await this.query('SELECT pg_conf_load_time()::text AS time'))[0]?.time;
+    const before = await loadTime();
+    await this.query('SELECT pg_reload_conf()');
+    await until(async () => (await loadTime()) !== before);
+  }
+
+  /** Cancels the running statements of nodes. @returns How many it has found. */
+  async cancelStatements(condition = "state = 'active'"): Promise<number> {
+    const operator = await this.operate();
+    const { rows } = await operator.query(
+      `SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE starts_with(application_name, 'raftd ') AND ${condition}`,
+    );
+    return rows.length;
   }
 
   /** Makes a database where there is none of that name. @returns Its address. */
@@ -109,14 +143,6 @@ export class PostgresServer {
     if (this.isTemporary) {
       rmSync(this.folder, { recursive: true, force: true });
     }
-  }
-
-  private async connect(): Promise<pg.Client> {
-    const client = new pg.Client({ connectionString: this.url });
-    // The server may go away while nothing is asked; the next question tells.
-    client.on('error', () => undefined);
-    await client.connect();
-    return client;
   }
 
   private operate(): Promise<pg.Client> {

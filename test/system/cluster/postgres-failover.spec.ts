@@ -1,10 +1,9 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { postgresFolder, serverUser } from '../../support/postgres/postgres-program.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
+import { copyData } from '../../support/postgres/postgres-standby.js';
 import { read } from '../../support/http/http-client.js';
 import { raftd } from '../../support/cluster/node-process.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
@@ -34,14 +33,7 @@ describeIf(canStartPostgres())('after a failover to a standby that lacks acknowl
     };
     await put('early');
     const standby = join(folder, 'standby');
-    const copying = ['--dbname', server.url, '--pgdata', standby, '--checkpoint=fast', '--no-sync'];
-    // The PATH may have links to only some programs of the installation.
-    const programs = dirname(realpathSync(join(postgresFolder() ?? '', 'initdb')));
-    execFileSync(join(programs, 'pg_basebackup'), copying);
-    const user = serverUser();
-    if (user !== null) {
-      execFileSync('chown', ['-R', `${user.uid}:${user.gid}`, standby]);
-    }
+    await copyData(server, standby);
     await put('late');
     // A node may apply an entry before it has stored it.
     const { revision, appliedIndex } = await cluster.view(first);

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import pg from 'pg';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { describeIf } from '../../support/optional.js';
-import { PgBouncer, hasPgBouncer } from '../../support/postgres/pgbouncer.js';
+import { describeIf, hasProgram } from '../../support/optional.js';
+import { PgBouncer, pgBouncerProgram } from '../../support/postgres/pgbouncer.js';
 import { canStartPostgres } from '../../support/postgres/postgres.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
 import { append, entry, hardState, places } from '../../support/storage/samples.js';
@@ -27,7 +27,7 @@ async function sessionsOf(url: string, count: number): Promise<readonly unknown[
   return states.sort((a, b) => a.id - b.id);
 }
 
-describeIf(canStartPostgres() && hasPgBouncer)('PgBouncer', () => {
+describeIf(canStartPostgres() && hasProgram(pgBouncerProgram))('PgBouncer', () => {
   let server: PostgresServer;
   let pool: PgBouncer;
   let fixture: PostgresFixture;
