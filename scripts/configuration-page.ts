@@ -12,7 +12,7 @@ const exitMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
   portInUse: 'a port is in use, or an address does not belong to this machine',
   dataRefused: 'the data are damaged, belong to another node, or come from a newer version; nothing was changed',
   storageFailed:
-    'the disk or the Postgres server failed while the node was running; the next start finds out whether the last write is stored',
+    'the disk failed, or the Postgres server failed while the node was starting; the next start finds out whether the last write is stored',
   refused: 'the cluster refuses this node, or an empty node would have bootstrapped a second cluster',
 };
 

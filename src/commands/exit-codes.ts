@@ -20,7 +20,7 @@ export const exitCodes = {
   dataRefused: 5,
   /** The cluster refuses this node, or an empty node would bootstrap a second cluster. */
   refused: 6,
-  /** The disk or the server failed while the node was running. Only the next start finds out whether the last write is stored. */
+  /** The disk failed, or the Postgres server during a start. Only the next start finds out whether the last write is stored. */
   storageFailed: 7,
 } as const;
 

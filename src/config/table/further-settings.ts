@@ -289,7 +289,7 @@ export const furtherSettings = {
       kind: 'choice',
       choices: ['refuse', 'accept'],
       default: 'refuse',
-      help: 'What to do if fsync, full_page_writes or synchronous_commit is off on the Postgres server. If the server then crashes, it may lose acknowledged writes.',
+      help: 'What to do if fsync, full_page_writes or synchronous_commit is off on the Postgres server, or a table is unlogged. If the server then crashes, it may lose acknowledged writes.',
     },
   },
   'Connections between members': {

@@ -9,7 +9,7 @@ import { StorageError } from './storage.errors.js';
 
 const withCode = (code: string) => Object.assign(new Error(`what ${code}\nmeans`), { code });
 
-describe('an error of the database or the file system', () => {
+describe('an error of SQLite or the file system', () => {
   it.each([
     ['SQLITE_FULL', 'FULL', true],
     ['ENOSPC', 'FULL', true],
@@ -24,19 +24,7 @@ describe('an error of the database or the file system', () => {
     ['SQLITE_IOERR_FSYNC', 'IO', false],
     ['EIO', 'IO', false],
     ['SOMETHING_NEW', 'IO', false],
-    ['ECONNREFUSED', 'DISCONNECTED', true],
-    ['57P01', 'DISCONNECTED', true],
-    ['08006', 'DISCONNECTED', true],
-    ['25006', 'DISCONNECTED', true],
-    ['53100', 'FULL', true],
-    ['28P01', 'UNUSABLE', false],
-    ['3D000', 'UNUSABLE', false],
-    ['XX001', 'CORRUPT', false],
-    ['23505', 'CORRUPT', false],
-    ['42P01', 'CORRUPT', false],
-    ['42703', 'CORRUPT', false],
-    ['58030', 'IO', false],
-    ['DEPTH_ZERO_SELF_SIGNED_CERT', 'UNUSABLE', false],
+    ['ETIMEDOUT', 'IO', false],
   ])('%s is %s', (nativeCode, code, isOutage) => {
     const cause = withCode(nativeCode);
     const error = toStorageError(new QueryFailedError('SELECT 1', [], cause));
@@ -46,43 +34,6 @@ describe('an error of the database or the file system', () => {
     expect(error.message).not.toContain('\n');
     expect(toStorageError(cause)).toMatchObject({ code, cause });
   });
-
-  it.each('08P01 25P03 25P04 40001 40P01 53000 53200 53300 53400 55000 57000 57P02 57P03 57P04 57P05'.split(' '))(
-    'is an outage if Postgres ends or refuses a session with %s, in any language',
-    (code) => {
-      const cause = Object.assign(withCode(code), { severity: 'ВАЖНО' });
-
-      expect(toStorageError(cause)).toMatchObject({ code: 'DISCONNECTED', isOutage: true });
-    },
-  );
-
-  it.each([
-    ['XX000', 'FATAL', 'DISCONNECTED'],
-    ['58030', 'PANIC', 'DISCONNECTED'],
-    ['XX000', 'ERROR', 'IO'],
-    ['55000', 'FATAL', 'DISCONNECTED'],
-    ['55000', 'ERROR', 'IO'],
-    ['28P01', 'FATAL', 'UNUSABLE'],
-    ['53100', 'PANIC', 'FULL'],
-  ])('%s with the severity %s is %s', (nativeCode, severity, code) => {
-    expect(toStorageError(Object.assign(withCode(nativeCode), { severity }))).toMatchObject({ code });
-  });
-
-  it.each(['Connection terminated unexpectedly', 'Query read timeout', 'timeout expired'])(
-    'is a lost connection where the driver says "%s" without a code',
-    (words) => {
-      expect(toStorageError(new Error(words))).toMatchObject({ code: 'DISCONNECTED', isOutage: true });
-    },
-  );
-
-  it.each(['ENOENT', 'EACCES', 'ENOTDIR', 'EAGAIN', 'EADDRNOTAVAIL', 'ENOBUFS'])(
-    'is a server that cannot be reached where %s meets the way to it',
-    (code) => {
-      const cause = Object.assign(withCode(code), { syscall: 'connect' });
-
-      expect(toStorageError(cause)).toMatchObject({ code: 'DISCONNECTED', isOutage: true });
-    },
-  );
 
   it('names the disk where that failed, and otherwise nothing but its own cause', () => {
     const messageOf = (code: string) => toStorageError(withCode(code)).message;

@@ -1,10 +1,17 @@
 import { InvariantViolation } from '../../lib/assert.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
 import { noSpaceCodes } from './disk-space-probe.js';
-import { serverError } from './server-error.js';
-import type { NativeError } from './server-error.js';
 import { StorageError, corrupt } from './storage.errors.js';
 import type { StorageErrorCode } from './storage.errors.js';
+
+/** An error as a driver or the operating system reported it. Unknown properties are empty. */
+export interface NativeError {
+  readonly name: string;
+  readonly code: string;
+  /** The severity that Postgres reported, in the language of the server. */
+  readonly severity: string;
+  readonly message: string;
+}
 
 /** Error codes of SQLite and of the operating system, by prefix. Any other code means `IO`, see {@link diskCodes}. */
 const classes: readonly (readonly [StorageErrorCode, readonly string[]])[] = [
@@ -45,7 +52,7 @@ const advice: Partial<Record<StorageErrorCode, string>> = {
 };
 
 /**
- * Converts an error of a database or a file system into one with a code. An {@link InvariantViolation} is returned as
+ * Converts an error of SQLite, a file system or this program into one with a code. An {@link InvariantViolation} is returned as
  * it is: it is a bug in this program, not an error of the disk.
  */
 export function toStorageError(cause: unknown): StorageError | InvariantViolation {
@@ -53,21 +60,17 @@ export function toStorageError(cause: unknown): StorageError | InvariantViolatio
     return cause;
   }
   const native = nativeError(cause);
-  if (native.error instanceof MalformedBytesError) {
-    return corrupt(native.message, { cause });
-  }
-  return serverError(native, cause) ?? fileError(native, cause);
+  return cause instanceof MalformedBytesError ? corrupt(native.message, { cause }) : fileError(native, cause);
 }
 
-/** The error of the database or the system, without TypeORM's wrapper. Unknown properties are empty. */
+/** The error of the database or the system, without TypeORM's wrapper. */
 export function nativeError(thrown: unknown): NativeError {
   const error = thrownByDriver(thrown) ?? thrown;
   return {
-    error,
+    name: textOf(error, 'name') ?? '',
     code: textOf(error, 'code') ?? '',
-    syscall: textOf(error, 'syscall') ?? '',
     severity: textOf(error, 'severity') ?? '',
-    message: textOf(error, 'message') ?? String(error),
+    message: messageOf(error),
   };
 }
 
@@ -96,8 +99,18 @@ function thrownByDriver(error: unknown): unknown {
   return error instanceof Error && 'driverError' in error ? error.driverError : null;
 }
 
-/** An error of a native module may be no `Error` of this realm, so only its properties are read. */
-function textOf(error: unknown, name: Exclude<keyof NativeError, 'error'>): string | null {
-  const value: unknown = typeof error === 'object' && error !== null ? Reflect.get(error, name) : null;
+/** If a host has several addresses, Node reports the failed attempts in an AggregateError without a message. */
+function messageOf(error: unknown): string {
+  const errors = propertyOf(error, 'errors');
+  return Array.isArray(errors) ? errors.map(messageOf).join(', ') : (textOf(error, 'message') ?? String(error));
+}
+
+function textOf(error: unknown, name: keyof NativeError): string | null {
+  const value = propertyOf(error, name);
   return typeof value === 'string' ? value : null;
+}
+
+/** An error of a native module may be no `Error` of this realm, so only its properties are read. */
+function propertyOf(error: unknown, name: string): unknown {
+  return typeof error === 'object' && error !== null ? Reflect.get(error, name) : null;
 }

@@ -3,14 +3,14 @@ import type { TransientError } from '../../ports/outage.js';
 
 /**
  * - `UNUSABLE`: the directory or its settings do not allow durable writes.
- * - `LOCKED`: another process uses the data.
+ * - `LOCKED`: another process uses the data, or has locked a table.
  * - `CORRUPT`: what is stored contradicts itself or its checksums.
  * - `NEWER_VERSION`: written by a later version of this program.
  * - `FOREIGN`: the data of another node.
  * - `FULL`: there is no space. The operation had no effect.
  * - `DISCONNECTED`: the database server cannot be reached; only a new connection can tell whether the pending write is
  *   durable.
- * - `IO`: the disk or the worker failed; whether the write is durable is unknown, so the process must exit.
+ * - `IO`: the disk, the worker or the database server failed; whether the write is durable is unknown.
  * - `CLOSED`: the storage is not open.
  */
 export type StorageErrorCode =
@@ -18,7 +18,12 @@ export type StorageErrorCode =
 
 const outageCodes: readonly StorageErrorCode[] = ['FULL', 'DISCONNECTED'];
 
-/** The storage refused or failed. The message is one line and says what to do. */
+interface StorageErrorOptions extends ErrorOptions {
+  /** Default: whether the code is one of the {@link outageCodes}. */
+  readonly isOutage?: boolean;
+}
+
+/** The storage refused or failed. The message is one line and says what to do. The code selects the exit code. */
 export class StorageError extends Error implements TransientError {
   readonly isOutage: boolean;
   readonly isFull: boolean;
@@ -26,11 +31,11 @@ export class StorageError extends Error implements TransientError {
   constructor(
     readonly code: StorageErrorCode,
     message: string,
-    options?: ErrorOptions,
+    options?: StorageErrorOptions,
   ) {
     super(message.replace(/\s*\n\s*/g, ' '), options);
     this.name = 'StorageError';
-    this.isOutage = outageCodes.includes(code);
+    this.isOutage = options?.isOutage ?? outageCodes.includes(code);
     this.isFull = code === 'FULL';
   }
 }

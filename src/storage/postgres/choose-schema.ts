@@ -1,8 +1,9 @@
 import { DataSource } from 'typeorm';
 import type { QueryRunner } from 'typeorm';
-import { nativeError, toStorageError } from '../errors/classify-error.js';
+import { nativeError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { openDataSource } from './open-data-source.js';
+import { toPostgresError } from './postgres-error.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions, PreferredSchema } from './postgres-options.js';
 import { schemaExists } from './postgres-schema.js';
@@ -35,7 +36,7 @@ export async function chooseSchema(options: PostgresOptions): Promise<string> {
     return isKept ? schema : preferred.schema;
   } catch (error) {
     if (nativeError(error).code !== insufficientPrivilege || !dataSource.isInitialized) {
-      throw toStorageError(error);
+      throw toPostgresError(error);
     }
     throw new StorageError(
       'UNUSABLE',

@@ -2,11 +2,13 @@ import type { ClientBase } from 'pg';
 import { DataSource } from 'typeorm';
 import type { DataSourceOptions } from 'typeorm';
 import { bytes } from '../entities/bytes.js';
-import { toStorageError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { migrate } from '../sql/migrate.js';
+import { weakServer } from './durability-check.js';
+import type { DurabilityCheck } from './durability-check.js';
 import { openDataSource } from './open-data-source.js';
 import type { OwnerEpoch } from './owner-epoch.js';
+import { toPostgresError } from './postgres-error.js';
 import { postgresLogOptions, postgresSnapshotOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { enterSchema, makeSchema, schemaExists } from './postgres-schema.js';
@@ -18,16 +20,20 @@ import { configureSession } from './session-settings.js';
 export interface PostgresSessions {
   readonly log: PostgresSession;
   readonly snapshots: PostgresSession;
+  /** The settings and tables by which the server could lose commits. Empty at a start, which refuses them. */
+  readonly weak: readonly string[];
 }
 
 /** The process that connects. */
 interface Connecting {
   /** The name of the sessions at the server. */
   readonly name: string;
-  /** Whether this process had sessions of this name before: they are ended first, since they may hold the locks. */
+  /** Whether this process may have had sessions of this name: they are ended first, since they may hold the locks. */
   readonly areReplaced: boolean;
+  /** Whether it has been the owner. It then needs sessions even on a weak server, to look for lost writes. */
+  readonly isReconnect: boolean;
   readonly ownerEpoch: OwnerEpoch;
-  readonly warn: (message: string) => void;
+  readonly durability: DurabilityCheck;
 }
 
 /**
@@ -37,20 +43,24 @@ interface Connecting {
  */
 export async function connectPostgres(
   options: PostgresOptions,
-  { name, areReplaced, ownerEpoch, warn }: Connecting,
+  { name, areReplaced, isReconnect, ownerEpoch, durability }: Connecting,
 ): Promise<PostgresSessions> {
   const opened: DataSource[] = [];
   const connect = async (dataSourceOptions: DataSourceOptions): Promise<PostgresSession> => {
     const dataSource = new DataSource(dataSourceOptions);
     opened.unshift(dataSource);
-    return openSession(dataSource, options.acceptsWeak, warn);
+    return openSession(dataSource);
   };
   try {
     const log = await connect(await postgresLogOptions(options, name));
     const snapshots = await connect(await postgresSnapshotOptions(options, name));
     await requireSessions(log, snapshots);
-    await configureSession(log);
-    await configureSession(snapshots);
+    const weak = await durability.admit([log, snapshots]);
+    if (weak.length > 0 && !isReconnect) {
+      throw weakServer(weak, { isOutage: false });
+    }
+    await configureSession(log, options.timeoutMs);
+    await configureSession(snapshots, options.timeoutMs);
     if (areReplaced) {
       await endFormerSessions(log, snapshots, name);
     }
@@ -62,29 +72,23 @@ export async function connectPostgres(
     const epoch = await ownerEpoch.raise(log);
     await log.own(epoch);
     await snapshots.own(epoch);
-    return { log, snapshots };
+    return { log, snapshots, weak };
   } catch (error) {
     await Promise.allSettled(opened.filter(({ isInitialized }) => isInitialized).map((source) => source.destroy()));
-    throw toStorageError(error);
+    throw toPostgresError(error);
   }
 }
 
-async function openSession(
-  dataSource: DataSource,
-  acceptsWeak: boolean,
-  warn: (message: string) => void,
-): Promise<PostgresSession> {
+async function openSession(dataSource: DataSource): Promise<PostgresSession> {
   dataSource.driver.supportedDataTypes.push(bytes);
   await openDataSource(dataSource);
   const runner = dataSource.createQueryRunner();
-  const session = new PostgresSession(dataSource, runner, (await runner.connect()) as ClientBase);
-  await session.requireDurable(acceptsWeak, warn);
-  return session;
+  return new PostgresSession(dataSource, runner, (await runner.connect()) as ClientBase);
 }
 
 /** Ends the sessions that this process has lost. They may hold their locks until their transactions end. */
 async function endFormerSessions(log: PostgresSession, snapshots: PostgresSession, name: string): Promise<void> {
-  await log.connection.query(
+  await log.query(
     'SELECT pg_terminate_backend(pid) FROM pg_stat_activity ' +
       'WHERE application_name = $1 AND usename = current_user AND pid <> ALL($2::int[])',
     [name, [await log.backendId(), await snapshots.backendId()]],

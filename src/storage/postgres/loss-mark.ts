@@ -40,8 +40,7 @@ export class LossMark {
   }
 
   private query(sql: string, values: unknown[]): Promise<readonly { readonly name: string }[]> {
-    const { session } = this;
-    return session.run(async () => (await session.connection.query<{ readonly name: string }>(sql, values)).rows);
+    return this.session.run(() => this.session.query<{ readonly name: string }>(sql, values));
   }
 
   private refusal(mark: string): StorageError {

@@ -1,7 +1,7 @@
 import type { DataSource } from 'typeorm';
 import { nameResolver } from '../../dns/name-resolver.js';
-import { asError } from '../../lib/as-error.js';
 import { parseUrl } from '../../lib/url.js';
+import { nativeError } from '../errors/classify-error.js';
 
 /**
  * Initializes a data source, and leaves no connection open if that fails. TypeORM keeps its pool if one of its first statements fails
@@ -21,5 +21,5 @@ export async function openDataSource(dataSource: DataSource): Promise<DataSource
 function withDnsProblem(error: unknown, { options }: DataSource): unknown {
   const url = parseUrl(('url' in options ? options.url : undefined) ?? '');
   const problem = url && nameResolver.problemOf(url.searchParams.get('host') ?? url.hostname);
-  return problem === null ? error : Object.assign(new Error(`${asError(error).message}; ${problem}`), error);
+  return problem === null ? error : Object.assign(new Error(`${nativeError(error).message}; ${problem}`), error);
 }

@@ -8,25 +8,26 @@ export class OwnerEpoch {
 
   /**
    * Raises the epoch, after which no statement of an earlier session matches. The caller holds the locks of the schema.
+   * This commit also waits until the standbys have everything that the new sessions will read back.
    *
    * @throws StorageError LOCKED if another process has been the owner since this one was. That one replaces this
    *   process, even if it is not connected at the moment.
    */
-  async raise({ connection }: PostgresSession): Promise<number> {
+  async raise(session: PostgresSession): Promise<number> {
     if (this.highest !== null) {
-      const { rows } = await connection.query<{ readonly epoch: string }>('SELECT epoch FROM store_owner');
-      const stored = Number(rows[0]?.epoch ?? 0);
+      const [owner] = await session.query<{ readonly epoch: string }>('SELECT epoch FROM store_owner');
+      const stored = Number(owner?.epoch ?? 0);
       if (stored > this.highest) {
         throw takenOver();
       }
       // The response to the next statement may be lost.
       this.highest = Math.max(this.highest, stored + 1);
     }
-    const { rows } = await connection.query<{ readonly epoch: string }>(
+    const [owner] = await session.query<{ readonly epoch: string }>(
       'INSERT INTO store_owner (id, epoch) VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET epoch = store_owner.epoch + 1 ' +
         'RETURNING epoch',
     );
-    this.highest = Number(rows[0]?.epoch);
+    this.highest = Number(owner?.epoch);
     return this.highest;
   }
 }

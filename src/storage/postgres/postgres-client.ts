@@ -1,10 +1,11 @@
-import { isOutage } from '../../ports/outage.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { asError } from '../../lib/as-error.js';
+import { isFull, isOutage } from '../../ports/outage.js';
 import type { NodeId } from '../../raft/index.js';
-import { nativeError, toStorageError } from '../errors/classify-error.js';
+import { nativeError } from '../errors/classify-error.js';
 import type { StorageEvents } from '../errors/storage-events.js';
 import { StorageError, closed } from '../errors/storage.errors.js';
 import type { EntryBatch } from '../sql/batch-codec.js';
-import type { LogPosition } from '../sql/log-position.js';
 import { LogTables } from '../sql/log-tables.js';
 import type { OpenedLog } from '../sql/log-tables.js';
 import { NodeTables } from '../sql/node-tables.js';
@@ -14,11 +15,18 @@ import { answerCall } from '../sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { chooseSchema } from './choose-schema.js';
 import { connectPostgres } from './connect-postgres.js';
+import { DurabilityCheck, weakServer } from './durability-check.js';
 import { LossMark } from './loss-mark.js';
 import { OwnerEpoch } from './owner-epoch.js';
 import { PasswordFile } from './password-file.js';
+import { isTlsRefusal, toPostgresError } from './postgres-error.js';
 import { sessionName } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
+import type { PostgresSession } from './postgres-session.js';
+import { schemaBytes } from './schema-size.js';
+
+/** The pause between two checks of a session. The checks also keep a proxy from closing it as idle. */
+const recheckMs = 3000;
 
 /** How long to wait for the end of sessions whose server does not answer, in milliseconds. */
 const disconnectMs = 1000;
@@ -26,28 +34,20 @@ const disconnectMs = 1000;
 const undefinedTable = '42P01';
 
 /**
- * Size of the tables with their indexes and the values stored outside their rows. The name of the schema is compared as
- * text: a cast would end it at a dot.
- */
-const sizeSql =
-  'SELECT coalesce(sum(pg_total_relation_size(c.oid)), 0) AS bytes FROM pg_class c ' +
-  "JOIN pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = current_schema() AND c.relkind = 'r'";
-
-/**
  * Calls the tables of one node on its Postgres server, through two sessions. If one of them is lost, every call is
  * refused until {@link PostgresClient.open} has connected again and read back what is durable.
  */
 export class PostgresClient extends StorageClient {
-  /** The schema and the name of the sessions; null until the server has been asked which schema to use. */
-  private chosen: { readonly schema: string; readonly name: string } | null = null;
+  /** Null until the server has been asked which schema to use. */
+  private chosen: { readonly schema: string; readonly name: string; readonly durability: DurabilityCheck } | null =
+    null;
   private readonly ownerEpoch = new OwnerEpoch();
   private readonly passwordFile: PasswordFile;
-  private hasConnected = false;
   private tables: NodeTables | null = null;
   /** Uses the same session as the log of {@link tables}. */
   private lossMark: LossMark | null = null;
-  /** The possible positions of the log, as far as the last sessions knew. */
-  private known: readonly LogPosition[] = [];
+  /** The log of the latest sessions. It knows which writes the server has confirmed. */
+  private latestLog: LogTables | null = null;
   /** The first sessions that missed a table. */
   private firstDropped: NodeTables | null = null;
 
@@ -64,43 +64,35 @@ export class PostgresClient extends StorageClient {
   }
 
   /** Size of the schema in bytes; null if the server does not answer. Writes to the log do not wait for it. */
-  async storedBytes(): Promise<number | null> {
-    try {
-      return await this.within(({ snapshots: { session } }) =>
-        session.run(async () => {
-          const rows = (await session.runner.query(sizeSql)) as readonly { readonly bytes: string }[];
-          return Number(rows[0]?.bytes);
-        }),
-      );
-    } catch {
-      // The server is unavailable. The next write reports the reason.
-      return null;
-    }
+  storedBytes(): Promise<number | null> {
+    return this.within(({ snapshots }) => schemaBytes(snapshots.session)).catch(() => null);
   }
 
   protected async connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     await this.disconnect();
     const options = await this.passwordFile.currentOptions();
-    const schema = this.chosen?.schema ?? (await chooseSchema(options));
-    const { name } = (this.chosen ??= { schema, name: sessionName(schema) });
-    const { known, ownerEpoch } = this;
     const warn = (message: string): void => {
       this.events.onWarning(message);
     };
+    const areReplaced = this.chosen !== null;
+    const schema = this.chosen?.schema ?? (await chooseSchema(options));
+    this.chosen ??= {
+      schema,
+      name: sessionName(schema),
+      durability: new DurabilityCheck({ ...options, schema }, warn),
+    };
+    const { ownerEpoch, latestLog } = this;
+    const isReconnect = latestLog !== null;
     const sessions = await connectPostgres(
       { ...options, schema },
-      { name, areReplaced: known.length > 0, ownerEpoch, warn },
+      { ...this.chosen, areReplaced, isReconnect, ownerEpoch },
     ).catch((error: unknown) => {
-      throw this.hasConnected ? this.passwordFile.asOutageIfRefused(error) : error;
+      throw isReconnect ? this.asOutageIfRotated(error) : error;
     });
-    this.hasConnected = true;
-    const tables = new NodeTables(new LogTables(sessions.log, known), new SnapshotTables(sessions.snapshots, warn));
+    // The former sessions could write until now.
+    this.latestLog = new LogTables(sessions.log, latestLog?.known);
+    const tables = new NodeTables(this.latestLog, new SnapshotTables(sessions.snapshots, warn));
     this.tables = tables;
-    for (const { connection } of [sessions.log, sessions.snapshots]) {
-      connection.once('end', () => {
-        this.recordEnd(tables);
-      });
-    }
     tables.snapshots.onVerification = (step) => this.onVerification(step);
     const lossMark = new LossMark(sessions.log, schema);
     this.lossMark = lossMark;
@@ -108,10 +100,21 @@ export class PostgresClient extends StorageClient {
       if (this.options.isRecovery !== true) {
         await lossMark.requireUnset();
       }
-      return await lossMark.setOnLoss(() => tables.open(nodeId, take));
+      const opened = await lossMark.setOnLoss(async () => {
+        if (sessions.weak.length > 0) {
+          // A weak server is the one that loses writes, and only this process can notice that.
+          await tables.log.requireKept();
+          throw weakServer(sessions.weak, { isOutage: true });
+        }
+        return tables.open(nodeId, take);
+      });
+      for (const session of [sessions.log, sessions.snapshots]) {
+        void this.monitor(session, tables, this.chosen.durability);
+      }
+      return opened;
     } catch (error) {
       await this.disconnect();
-      throw toStorageError(error);
+      throw toPostgresError(error);
     }
   }
 
@@ -127,7 +130,7 @@ export class PostgresClient extends StorageClient {
     return result;
   }
 
-  /** Runs a task that needs both sessions. After an outage every call is refused. */
+  /** Runs a task that needs both sessions. After a session has failed, every call is refused. */
   private async within<T>(task: (tables: NodeTables) => Promise<T>): Promise<T> {
     const { tables } = this;
     if (this.refusal !== null || tables === null) {
@@ -137,11 +140,19 @@ export class PostgresClient extends StorageClient {
       return await task(tables);
     } catch (thrown) {
       const error = this.asOutageIfDropped(thrown, tables);
-      if (isOutage(error) && this.tables === tables) {
+      // A snapshot that finds no space leaves the log usable.
+      if (isOutage(error) && !isFull(error) && this.tables === tables) {
         this.refusal ??= error;
       }
       throw error;
     }
+  }
+
+  /** Passwords and certificates never change at the server and in this node's files at the same moment. */
+  private asOutageIfRotated(error: unknown): unknown {
+    return error instanceof StorageError && isTlsRefusal(nativeError(error.cause))
+      ? new StorageError(error.code, error.message, { cause: error.cause, isOutage: true })
+      : this.passwordFile.asOutageIfRefused(error);
   }
 
   /**
@@ -161,7 +172,7 @@ export class PostgresClient extends StorageClient {
     if (tables === null) {
       return;
     }
-    this.known = tables.log.known;
+    this.refusal ??= closed();
     let timer: NodeJS.Timeout | undefined;
     const patience = new Promise<void>((resolve) => {
       timer = setTimeout(resolve, disconnectMs);
@@ -170,11 +181,25 @@ export class PostgresClient extends StorageClient {
     clearTimeout(timer);
   }
 
-  /** Notes that a session has ended. The calls that wait for it fail by themselves. */
-  private recordEnd(tables: NodeTables): void {
-    if (this.tables === tables && this.refusal === null) {
-      this.refusal = new StorageError('DISCONNECTED', 'the Postgres server cannot be reached (it ended a session)');
-      this.onOutage(this.refusal);
+  /**
+   * Reports a session that ends or fails between two calls, until the tables are closed. The report is repeated, because
+   * nobody listens while the node loads its data.
+   */
+  private async monitor(session: PostgresSession, tables: NodeTables, durability: DurabilityCheck): Promise<void> {
+    const report = (error: unknown): void => {
+      if (this.tables === tables) {
+        this.onOutage((this.refusal ??= asError(error)));
+      }
+    };
+    session.connection.once('end', () => {
+      report(new StorageError('DISCONNECTED', 'the Postgres server cannot be reached (it ended a session)'));
+    });
+    for (;;) {
+      await sleep(recheckMs, undefined, { ref: false });
+      if (this.tables !== tables) {
+        return;
+      }
+      await this.within(() => session.run(() => durability.recheck(session))).catch(report);
     }
   }
 }

@@ -1,12 +1,12 @@
-import type { ClientBase } from 'pg';
+import type { ClientBase, QueryConfig, QueryResultRow } from 'pg';
+import type { DataSource, QueryRunner } from 'typeorm';
+import type { InvariantViolation } from '../../lib/assert.js';
 import type { HardState } from '../../raft/index.js';
 import { StorageError } from '../errors/storage.errors.js';
 import type { EntryBatch } from '../sql/batch-codec.js';
 import { batchColumns, batchValues, hardStateColumns, hardStateValues, replaceHardState } from '../sql/log-rows.js';
 import { SqlSession } from '../sql/sql-session.js';
-
-/** Oldest major version of the server that is tested. */
-const oldestMajor = 13;
+import { toPostgresError } from './postgres-error.js';
 
 /** The process that owns a schema, as one of its sessions knows it. */
 interface Owner {
@@ -38,29 +38,52 @@ const inserts = {
   batch: statement(batch(3)),
 } as const;
 
-/** If one of these settings is off, a crash could lose commits. */
-const durableSettings = ['fsync', 'full_page_writes', 'synchronous_commit'] as const;
-
-type ServerState = {
-  readonly version: string;
-  readonly isStandby: boolean;
-  readonly standbys: string | null;
-  readonly retriesSync: string | null;
-} & Readonly<Record<(typeof durableSettings)[number], string>>;
-
-const serverQuery =
-  `SELECT current_setting('server_version_num') AS version, pg_is_in_recovery() AS "isStandby", ` +
-  `current_setting('synchronous_standby_names', true) AS standbys, current_setting('data_sync_retry', true) AS "retriesSync", ` +
-  durableSettings.map((name) => `current_setting('${name}') AS ${name}`).join(', ');
+/**
+ * The function of the server that waits for synchronous standbys. If that wait is cancelled, the commit succeeds with a
+ * warning, which has a translated text and no code of its own.
+ */
+const standbyWait = 'SyncRepWaitForLSN';
 
 /** A session on a Postgres server. It holds a lock of the schema, so there is only one writer. */
 export class PostgresSession extends SqlSession<ClientBase> {
   private owner: Owner | null = null;
+  /** The `synchronous_commit` of durable transactions; null for that of the server. */
+  private commitLevel: string | null = null;
+  /** Whether a commit may be missing on the standbys. The next session's first commit waits until they have it. */
+  private isAheadOfStandbys = false;
+
+  constructor(dataSource: DataSource, runner: QueryRunner, connection: ClientBase) {
+    super(dataSource, runner, connection);
+    connection.on('notice', ({ routine }) => {
+      this.isAheadOfStandbys ||= routine === standbyWait;
+    });
+  }
+
+  /**
+   * Runs a statement. Every commit that this process relies on must come here.
+   *
+   * @throws StorageError DISCONNECTED if this commit or an earlier one has not waited for the standbys.
+   */
+  async query<Row extends QueryResultRow>(statement: string | QueryConfig, values?: unknown[]): Promise<Row[]> {
+    const { rows } = await this.connection.query<Row>(statement, values);
+    if (this.isAheadOfStandbys) {
+      throw new StorageError(
+        'DISCONNECTED',
+        'a commit was cancelled while Postgres waited for its synchronous standby',
+      );
+    }
+    return rows;
+  }
 
   /** Id of the server process of this session. */
   async backendId(): Promise<number> {
-    const { rows } = await this.connection.query<{ readonly id: number }>('SELECT pg_backend_pid() AS id');
-    return rows[0]?.id ?? 0;
+    const [backend] = await this.query<{ readonly id: number }>('SELECT pg_backend_pid() AS id');
+    return backend?.id ?? 0;
+  }
+
+  /** Whether {@link own} was called. */
+  get isOwner(): boolean {
+    return this.owner !== null;
   }
 
   /** From now on the session writes as the owner of the schema in `epoch`. */
@@ -68,38 +91,18 @@ export class PostgresSession extends SqlSession<ClientBase> {
     this.owner = { epoch, backendId: await this.backendId() };
   }
 
-  /**
-   * @param acceptsWeak - Whether a server that could lose commits is accepted, with a warning.
-   * @throws StorageError UNUSABLE if a committed transaction could be lost in a crash.
-   */
-  async requireDurable(acceptsWeak: boolean, warn: (message: string) => void): Promise<void> {
-    const [server] = (await this.connection.query<ServerState>(serverQuery)).rows;
-    if (server === undefined || Math.floor(Number(server.version) / 10_000) < oldestMajor) {
-      throw new StorageError('UNUSABLE', `the Postgres server is too old; version ${oldestMajor} or later is needed`);
-    }
-    if (server.isStandby) {
-      throw new StorageError('DISCONNECTED', 'the Postgres server is a standby, which takes no writes');
-    }
-    if (server.retriesSync === 'on') {
-      warn('the Postgres server repeats a failed sync (data_sync_retry=on), which loses commits on most systems');
-    }
-    const weak = weakSettings(server);
-    if (weak.length === 0) {
-      return;
-    }
-    const message = `the Postgres server could lose commits in a crash (${weak.join(', ')})`;
-    if (!acceptsWeak) {
-      throw new StorageError(
-        'UNUSABLE',
-        `${message}; set them to on, or start with --postgres-weak-durability accept where data may be lost`,
-      );
-    }
-    warn(message);
+  /** Sets what {@link setDurable} means, and makes the session durable. */
+  async fixCommitLevel(level: string | null): Promise<void> {
+    this.commitLevel = level;
+    await this.setDurable(true);
   }
 
-  /** The default is that of the server, which {@link requireDurable} has checked. */
   async setDurable(durable: boolean): Promise<void> {
-    await this.connection.query(durable ? 'SET synchronous_commit TO DEFAULT' : 'SET synchronous_commit = off');
+    await this.query("SELECT set_config('synchronous_commit', $1, false)", [durable ? this.commitLevel : 'off']);
+  }
+
+  override errorOf(thrown: unknown): Promise<StorageError | InvariantViolation> {
+    return Promise.resolve(toPostgresError(thrown));
   }
 
   async insert(entries: EntryBatch | null, hardState: HardState | null): Promise<void> {
@@ -116,13 +119,17 @@ export class PostgresSession extends SqlSession<ClientBase> {
     }
     // The server parses and plans a named statement once. TypeORM's runner gives no names.
     const named = { name: `raftdb_${form}`, text: inserts[form], values };
-    const { rows } = await this.connection.query<{ readonly owners: number }>(named);
-    requireOne(rows[0]?.owners);
+    const [row] = await this.query<{ readonly owners: number }>(named);
+    requireOne(row?.owners);
   }
 
   protected async begin(): Promise<void> {
-    await this.connection.query('BEGIN');
-    requireOne((await this.connection.query(selectOwner, this.ownerValues())).rows.length);
+    await this.query('BEGIN');
+    requireOne((await this.query(selectOwner, this.ownerValues())).length);
+  }
+
+  protected override commit(): Promise<unknown> {
+    return this.query('COMMIT');
   }
 
   private ownerValues(): unknown[] {
@@ -131,14 +138,6 @@ export class PostgresSession extends SqlSession<ClientBase> {
     }
     return [this.owner.epoch, this.owner.backendId];
   }
-}
-
-/** With `local` a commit does not wait for the synchronous standbys: one that takes over would lack commits. */
-function weakSettings(server: ServerState): readonly string[] {
-  const weak = durableSettings.filter((name) => server[name] === 'off').map((name) => `${name}=off`);
-  return server.synchronous_commit === 'local' && (server.standbys ?? '').trim() !== ''
-    ? [...weak, 'synchronous_commit=local beside synchronous_standby_names']
-    : weak;
 }
 
 function requireOne(owners: number | undefined): void {

@@ -8,9 +8,9 @@ import type { PostgresSession } from './postgres-session.js';
  * @throws StorageError UNUSABLE.
  */
 export async function requireSessions(first: PostgresSession, second: PostgresSession): Promise<void> {
-  for (const { connection } of [first, second]) {
+  for (const session of [first, second]) {
     // Some proxies dedicate a session to a connection once it runs SET. This statement affects no other client.
-    await connection.query('SET raftdb.session TO DEFAULT');
+    await session.query('SET raftdb.session TO DEFAULT');
   }
   if (!(await haveOwnSessions(first, second))) {
     throw new StorageError(
@@ -27,8 +27,8 @@ async function haveOwnSessions(first: PostgresSession, second: PostgresSession):
     return false;
   }
   // Other clients of the pool may have hidden that. An open transaction keeps its session from the first connection.
-  await second.connection.query('BEGIN');
+  await second.query('BEGIN');
   const isKept = (await second.backendId()) !== id && (await first.backendId()) === id;
-  await second.connection.query('ROLLBACK');
+  await second.query('ROLLBACK');
   return isKept;
 }

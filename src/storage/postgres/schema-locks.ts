@@ -29,23 +29,21 @@ const holderQuery =
  *
  * @throws StorageError LOCKED, which names the holder; DISCONNECTED if that is a session of this process which hangs.
  */
-export async function takeLock(
-  { connection }: PostgresSession,
-  schema: string,
-  what: 'log' | 'snapshots',
-): Promise<void> {
+export async function takeLock(session: PostgresSession, schema: string, what: 'log' | 'snapshots'): Promise<void> {
   const deadline = performance.now() + lockPatienceMs;
   const key = createHash('sha256').update(`raftdb ${what} ${schema}`).digest().readBigInt64BE().toString();
   for (;;) {
-    const { rows } = await connection.query<{ readonly taken: boolean }>(
+    const isLast = performance.now() > deadline;
+    // The holder may end at any moment, so it is looked up before the attempt whose failure it explains.
+    const [holder] = isLast ? await session.query<Holder>(holderQuery, [key]) : [];
+    const [lock] = await session.query<{ readonly taken: boolean }>(
       'SELECT pg_try_advisory_lock($1::bigint) AS taken',
       [key],
     );
-    if (rows[0]?.taken === true) {
+    if (lock?.taken === true) {
       return;
     }
-    if (performance.now() > deadline) {
-      const [holder] = (await connection.query<Holder>(holderQuery, [key])).rows;
+    if (isLast) {
       if (holder?.isOwn === true) {
         throw new StorageError('DISCONNECTED', `the Postgres backend ${holder.pid} of an earlier session does not end`);
       }

@@ -1,22 +1,26 @@
 import type { PostgresSession } from './postgres-session.js';
 
-/** How long a statement waits for a lock of a row or a table, in milliseconds: no other process should hold one. */
-const lockTimeoutMs = 2000;
+/**
+ * The part of a statement's time that it may wait for a lock. The server gives up first, so that the error names the cause,
+ * and no abandoned statement keeps the locks of the schema.
+ */
+const lockWaitPart = 0.9;
 
 /** Keeps the sessions of an idle node open, whatever applies to others. Servers before version 14 end no idle ones. */
 const stayConnected = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
 
 /**
  * With these the server ends the sessions of a vanished machine, and so releases their locks, after 60 seconds. A node
- * that is only cut off notices that after 40 seconds, so it leaves the cluster before a successor can start.
+ * that is only cut off notices that within 40 seconds, so it leaves the cluster before a successor can start.
  */
 const keepAlive = { idleSeconds: 30, intervalSeconds: 10, count: 3 } as const;
 
 /** Changes the settings of a session, which must belong to this process alone. */
-export async function configureSession(session: PostgresSession): Promise<void> {
-  await session.setDurable(true);
-  await session.connection.query(`SET lock_timeout = ${lockTimeoutMs}`);
-  await session.connection.query(stayConnected);
+export async function configureSession(session: PostgresSession, timeoutMs: number): Promise<void> {
+  // Only a warning shows that a commit has not waited for the standbys.
+  await session.query('SET client_min_messages = warning');
+  await session.query(`SET lock_timeout = ${Math.round(lockWaitPart * timeoutMs)}`);
+  await session.query(stayConnected);
   const idleSeconds = await limitSetting(session, 'tcp_keepalives_idle', keepAlive.idleSeconds);
   const intervalSeconds = await limitSetting(session, 'tcp_keepalives_interval', keepAlive.intervalSeconds);
   const count = await limitSetting(session, 'tcp_keepalives_count', keepAlive.count);
@@ -29,11 +33,11 @@ export async function configureSession(session: PostgresSession): Promise<void> 
  *
  * @returns The value in effect.
  */
-async function limitSetting({ connection }: PostgresSession, name: string, max: number): Promise<number> {
-  const { rows } = await connection.query<{ readonly value: string }>(
+async function limitSetting(session: PostgresSession, name: string, max: number): Promise<number> {
+  const [setting] = await session.query<{ readonly value: string }>(
     'SELECT set_config(name, least(nullif(greatest(setting::int, 0), 0), $2::int)::text, false) AS value ' +
       'FROM pg_settings WHERE name = $1',
     [name, max],
   );
-  return Number(rows[0]?.value ?? max);
+  return Number(setting?.value ?? max);
 }

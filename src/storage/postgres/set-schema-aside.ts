@@ -3,10 +3,10 @@ import { DataSource } from 'typeorm';
 import { postgresNameBytesMax } from '../../config/values/text-value.js';
 import { isOutage } from '../../ports/outage.js';
 import type { InstanceId } from '../../raft/index.js';
-import { toStorageError } from '../errors/classify-error.js';
 import { chooseSchema } from './choose-schema.js';
 import { openDataSource } from './open-data-source.js';
 import { PasswordFile } from './password-file.js';
+import { toPostgresError } from './postgres-error.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { quoted, schemaExists } from './postgres-schema.js';
@@ -37,7 +37,7 @@ export async function setSchemaAside(options: PostgresOptions, instanceId: Insta
       await rename({ ...current, schema }, name);
       return `schema ${name}`;
     } catch (error) {
-      const known = toStorageError(passwordFile.asOutageIfRefused(error));
+      const known = toPostgresError(passwordFile.asOutageIfRefused(error));
       if (!isOutage(known) || performance.now() > deadlineMs) {
         throw known;
       }

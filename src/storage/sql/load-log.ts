@@ -46,6 +46,18 @@ export async function loadLog(session: SqlSession, take: (batch: EntryBatch) => 
   return { base, lastIndex, lastTerm, hardState: await loadHardState(session, end) };
 }
 
+/** Reads where the log ends, without its entries. */
+export async function loadPosition(session: SqlSession): Promise<LogPosition> {
+  const base = await loadBase(session);
+  const [last] = await session.rows(LogBatchEntity).find({
+    select: { firstIndex: true, lastIndex: true, lastTerm: true },
+    order: { firstIndex: 'DESC' },
+    take: 1,
+  });
+  const end = { lastIndex: last?.lastIndex ?? base.index, lastTerm: last?.lastTerm ?? base.term };
+  return { base, ...end, hardState: await loadHardState(session, end) };
+}
+
 /** The batch of a row. Its payload owns its memory. */
 export function toBatch(row: LogBatchEntity): EntryBatch {
   const { firstIndex, lastIndex, lastTerm, checksum, formatVersion, payload } = row;

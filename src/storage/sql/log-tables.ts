@@ -11,7 +11,7 @@ import { NodeIdentityEntity } from '../entities/node-identity.entity.js';
 import { LostWritesError, StorageError, closed, corrupt } from '../errors/storage.errors.js';
 import { cutBatch } from './batch-codec.js';
 import type { EncodedWrite, EntryBatch } from './batch-codec.js';
-import { loadLog, toBatch } from './load-log.js';
+import { loadLog, loadPosition, toBatch } from './load-log.js';
 import { positionAfter } from './log-position.js';
 import type { LogBase, LogPosition } from './log-position.js';
 import { baseChecksum, identityChecksum, requireRowChecksum } from './row-checksum.js';
@@ -90,6 +90,13 @@ export class LogTables {
       this.identity = identity;
       this.refusal = null;
       return { identity, hardState: position.hardState };
+    });
+  }
+
+  /** Looks for lost writes as {@link open} does, without loading or changing anything. */
+  requireKept(): Promise<void> {
+    return this.session.run(async () => {
+      requireKept(this.known, await loadPosition(this.session));
     });
   }
 

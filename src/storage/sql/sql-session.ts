@@ -90,7 +90,7 @@ export abstract class SqlSession<Connection = unknown> {
     try {
       await this.begin();
       await work();
-      await this.runner.query('COMMIT');
+      await this.commit();
     } catch (error) {
       // After some errors the database has rolled back by itself, and there is nothing left to undo.
       await this.runner.query('ROLLBACK').catch(() => undefined);
@@ -131,14 +131,18 @@ export abstract class SqlSession<Connection = unknown> {
   }
 
   /** Converts what a statement threw into an error with a code. */
-  async errorOf(thrown: unknown): Promise<StorageError | InvariantViolation> {
-    return toStorageError(await this.explain(thrown));
+  errorOf(thrown: unknown): Promise<StorageError | InvariantViolation> {
+    return Promise.resolve(toStorageError(thrown));
   }
 
   /** Waits for the pending tasks, then disconnects. May be called more than once. */
   close(): Promise<void> {
     this.closing ??= this.disconnect();
     return this.closing;
+  }
+
+  protected commit(): Promise<unknown> {
+    return this.runner.query('COMMIT');
   }
 
   /** Maintains the database after writes, outside a transaction. */
@@ -149,11 +153,6 @@ export abstract class SqlSession<Connection = unknown> {
   /** @returns Whether there is more space to give back. */
   protected giveBackPages(): Promise<boolean> {
     return Promise.resolve(false);
-  }
-
-  /** The error, or its cause if the database does not report that. */
-  protected explain(thrown: unknown): Promise<unknown> {
-    return Promise.resolve(thrown);
   }
 
   /** Called last, before the connection is closed. */

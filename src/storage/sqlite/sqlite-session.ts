@@ -1,3 +1,4 @@
+import type { InvariantViolation } from '../../lib/assert.js';
 import { isFull } from '../../ports/outage.js';
 import type { HardState } from '../../raft/index.js';
 import { explainShortage } from '../errors/explain-shortage.js';
@@ -100,6 +101,10 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
     }
   }
 
+  override async errorOf(thrown: unknown): Promise<StorageError | InvariantViolation> {
+    return super.errorOf(await explainShortage(this.dataSource.options, thrown));
+  }
+
   /** The lock of the file belongs to this connection, so no other process can have taken over the data. */
   protected begin(): Promise<unknown> {
     return this.runner.query('BEGIN IMMEDIATE');
@@ -152,10 +157,6 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
 
   protected override giveBackPages(): Promise<boolean> {
     return giveBackPages(this.connection, String(this.dataSource.options.database), () => this.checkpoint());
-  }
-
-  protected override explain(thrown: unknown): Promise<unknown> {
-    return explainShortage(this.dataSource.options, thrown);
   }
 
   protected override finish(): void {

@@ -7,8 +7,8 @@ import { afterEach, expect, it, jest } from '@jest/globals';
 import { DataSource } from 'typeorm';
 import { MemberClient } from '../../../src/cluster/client/member-client.js';
 import { requestJson } from '../../../src/process/request-json.js';
-import { toStorageError } from '../../../src/storage/errors/classify-error.js';
 import { openDataSource } from '../../../src/storage/postgres/open-data-source.js';
+import { toPostgresError } from '../../../src/storage/postgres/postgres-error.js';
 import { postgresPlainOptions } from '../../../src/storage/postgres/postgres-options.js';
 import { exportAgent } from '../../../src/telemetry/traces/export-agent.js';
 import { patienceMs as timeoutMs } from '../../support/eventually.js';
@@ -49,7 +49,7 @@ it.each(Object.entries(connectors))('a node reaches a known %s while DNS fails',
 it('the error of a connection to Postgres names a lookup that hangs', async () => {
   jest.spyOn(dns, 'lookup').mockImplementation(() => undefined);
   const options = await postgresPlainOptions({ ...postgres, url: 'postgres://test@hung.test/test', timeoutMs: 1000 });
-  expect(await openDataSource(new DataSource(options)).catch(toStorageError)).toMatchObject({
+  expect(await openDataSource(new DataSource(options)).catch(toPostgresError)).toMatchObject({
     code: 'DISCONNECTED',
     message: expect.stringContaining('DNS lookups of hung.test are slow'),
   });

@@ -1,11 +1,22 @@
 import { randomBytes } from 'node:crypto';
 import { SqlLogStore } from '../../../src/storage/sql/sql-log-store.js';
 import { SqlSnapshotStore } from '../../../src/storage/sql/sql-snapshot-store.js';
+import { connectPostgres } from '../../../src/storage/postgres/connect-postgres.js';
+import type { PostgresSessions } from '../../../src/storage/postgres/connect-postgres.js';
+import { DurabilityCheck } from '../../../src/storage/postgres/durability-check.js';
+import { OwnerEpoch } from '../../../src/storage/postgres/owner-epoch.js';
 import { PostgresClient } from '../../../src/storage/postgres/postgres-client.js';
 import type { PostgresOptions } from '../../../src/storage/postgres/postgres-options.js';
 import type { StorageError } from '../../../src/storage/errors/storage.errors.js';
 import type { PostgresServer } from '../postgres/postgres-server.js';
 import type { StartedStores, StoreFixture } from './store-fixture.js';
+
+/** Connects the sessions of one process, without tables. Each call replaces those of the last. */
+export function sessionsOf(options: PostgresOptions): () => Promise<PostgresSessions> {
+  const durability = new DurabilityCheck(options, () => undefined);
+  const connecting = { name: 'test', areReplaced: true, isReconnect: false, ownerEpoch: new OwnerEpoch(), durability };
+  return () => connectPostgres(options, connecting);
+}
 
 /** A schema of a server, and the processes that use it one after the other. */
 export class PostgresFixture implements StoreFixture {

@@ -4,10 +4,9 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import pg from 'pg';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { connectPostgres } from '../../../src/storage/postgres/connect-postgres.js';
-import { OwnerEpoch } from '../../../src/storage/postgres/owner-epoch.js';
+import { standardPostgresUrl } from '../../../src/config/values/postgres-url.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
-import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
+import { PostgresFixture, sessionsOf } from '../../support/storage/postgres-fixture.js';
 import { append, entry, hardState, places } from '../../support/storage/samples.js';
 
 /** A server takes its time to start. */
@@ -64,8 +63,7 @@ describeWithPostgres('the sessions of a node', () => {
     { settings: ['tcp_keepalives_idle=5', 'tcp_keepalives_count=2'], expected: [2, 5, 10, 25_000] },
   ])('end after at most a minute of silence on a server with $settings', async ({ settings, expected }) => {
     await startServer(settings);
-    const connecting = { name: 'test', areReplaced: false, ownerEpoch: new OwnerEpoch(), warn: () => undefined };
-    const { log, snapshots } = await connectPostgres(fixture.options, connecting);
+    const { log, snapshots } = await sessionsOf(fixture.options)();
 
     for (const session of [log, snapshots]) {
       const { rows } = await session.connection.query<{ readonly setting: string }>(
@@ -78,15 +76,15 @@ describeWithPostgres('the sessions of a node', () => {
 
   it('wait for an earlier session of their own whose backend hangs', async () => {
     await startServer([]);
-    const connecting = { name: 'test', areReplaced: true, ownerEpoch: new OwnerEpoch(), warn: () => undefined };
-    const earlier = await connectPostgres(fixture.options, connecting);
+    const connect = sessionsOf(fixture.options);
+    const earlier = await connect();
     const backend = await earlier.log.backendId();
     process.kill(backend, 'SIGSTOP');
 
-    const again = connectPostgres(fixture.options, connecting).finally(() => process.kill(backend, 'SIGCONT'));
+    const again = connect().finally(() => process.kill(backend, 'SIGCONT'));
     await expect(again).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
 
-    const later = await connectPostgres(fixture.options, connecting);
+    const later = await connect();
     await Promise.allSettled([earlier, later].flatMap(({ log, snapshots }) => [log.close(), snapshots.close()]));
   });
 
@@ -103,30 +101,36 @@ describeWithPostgres('the sessions of a node', () => {
     await closed.remove();
   });
 
-  it('wait for a server behind a Unix socket, whose file is gone while it is away', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raftdb-socket-'));
-    chmodSync(folder, 0o777);
-    const bySocket = (url: URL): string => url.href.replace(url.host, `${encodeURIComponent(folder)}:${url.port}`);
-    try {
-      await startServer([`unix_socket_directories=${folder}`], bySocket);
-      const { log } = fixture.start();
-      await log.open('n1');
-      await log.write(append([entry(1)], hardState(1)));
-      await server.pause();
+  it.each<[string, (url: URL, folder: string) => string]>([
+    ['its host', (url, folder) => url.href.replace(url.hostname, encodeURIComponent(folder))],
+    ['a parameter', (url, folder) => standardPostgresUrl(`${url.href.replace(url.hostname, '')}?host=${folder}`) ?? ''],
+  ])(
+    'wait for a Unix socket that the URL names as %s, whose file is gone while the server is away',
+    async (_as, spell) => {
+      const folder = mkdtempSync(join(tmpdir(), 'raftdb-socket-'));
+      chmodSync(folder, 0o777);
+      const bySocket = (url: URL): string => spell(url, folder);
+      try {
+        await startServer([`unix_socket_directories=${folder}`], bySocket);
+        const { log } = fixture.start();
+        await log.open('n1');
+        await log.write(append([entry(1)], hardState(1)));
+        await server.pause();
 
-      await expect(log.write(append([entry(2)]))).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
-      await expect(log.open('n1')).rejects.toMatchObject({
-        code: 'DISCONNECTED',
-        message: expect.stringMatching(/cannot be reached \(connect ENOENT/),
-      });
-      expect(fixture.failures).toEqual([]);
+        await expect(log.write(append([entry(2)]))).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
+        await expect(log.open('n1')).rejects.toMatchObject({
+          code: 'DISCONNECTED',
+          message: expect.stringMatching(/cannot be reached \(connect ENOENT/),
+        });
+        expect(fixture.failures).toEqual([]);
 
-      await server.resume();
-      expect(places((await log.open('n1')).entries)).toBe('1@1');
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
-  });
+        await server.resume();
+        expect(places((await log.open('n1')).entries)).toBe('1@1');
+      } finally {
+        rmSync(folder, { recursive: true, force: true });
+      }
+    },
+  );
 });
 
 describeWithPostgres('a server that acknowledges before its standbys have a commit', () => {

@@ -69,7 +69,29 @@ describeWhereOpenssl('a Postgres server with TLS', () => {
 
   it('that somebody else answers for is refused', async () => {
     const fixture = knowing('other');
-    await expect(fixture.start().log.open('n1')).rejects.toMatchObject({ code: 'UNUSABLE' });
+    await expect(fixture.start().log.open('n1')).rejects.toMatchObject({ code: 'UNUSABLE', isOutage: false });
+    await fixture.remove();
+  });
+
+  it('with a private CA makes sslmode=require ask for that CA', async () => {
+    const fixture = new PostgresFixture(server, { url: `${server.url}?sslmode=require` });
+    await expect(fixture.start().log.open('n1')).rejects.toThrow('name its CA with sslrootcert');
+    await fixture.remove();
+  });
+
+  it('is waited for by a running node while its CA is replaced', async () => {
+    const trust = (name: string): void => {
+      copyFileSync(join(folder, `${name}.pem`), join(folder, 'rotated.pem'));
+    };
+    trust('server');
+    const fixture = knowing('rotated');
+    const { log } = fixture.start();
+    await log.open('n1');
+
+    trust('other');
+    await expect(log.open('n1')).rejects.toMatchObject({ isOutage: true });
+    trust('server');
+    expect((await log.open('n1')).identity.bootNumber).toBe(2);
     await fixture.remove();
   });
 });
