@@ -22,8 +22,9 @@ export const logEntities = [LogBatchEntity, HardStateEntity, LogBaseEntity, Node
 /** Random bytes in an instance id. */
 const instanceIdBytes = 16;
 
-/** Maximum number of batches that one transaction of a compaction removes, so that writes run in between. */
-const compactedRowsMax = 64;
+/** One transaction of a compaction ends at either limit, so that writes run in between. */
+const compactedRowsMax = 512;
+const compactedBytesMax = 2 * 2 ** 20;
 
 /** The stored data besides the batches. */
 export interface OpenedLog {
@@ -218,12 +219,20 @@ export class LogTables {
   private async compactSlice(index: LogIndex): Promise<boolean> {
     const position = this.openPosition();
     const lowest = await this.session.rows(LogBatchEntity).find({
-      select: { firstIndex: true, lastIndex: true, lastTerm: true },
+      select: { firstIndex: true, lastIndex: true, lastTerm: true, byteLength: true },
       where: { firstIndex: LessThanOrEqual(index) },
       order: { firstIndex: 'ASC' },
       take: compactedRowsMax,
     });
-    const last = lowest.filter((row) => row.lastIndex <= index).at(-1);
+    let last: LogBatchEntity | undefined;
+    let bytes = 0;
+    for (const row of lowest) {
+      if (row.lastIndex > index || bytes >= compactedBytesMax) {
+        break;
+      }
+      last = row;
+      bytes += row.byteLength;
+    }
     if (last === undefined) {
       return false;
     }
@@ -233,7 +242,7 @@ export class LogTables {
       await this.putBase(base);
     });
     this.position = { ...position, base };
-    return lowest.length === compactedRowsMax;
+    return lowest.length === compactedRowsMax || bytes >= compactedBytesMax;
   }
 
   /** Stores the number of this start, and at the first one the owner of the data. */

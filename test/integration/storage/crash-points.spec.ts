@@ -15,7 +15,7 @@ import { answerCall } from '../../../src/storage/sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../../../src/storage/sql/table-calls.js';
 import { openSession, sqliteLogOptions } from '../../../src/storage/sqlite/connect-sqlite.js';
 import { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
-import { append, entries, hardState, places } from '../../support/storage/samples.js';
+import { append, entries, entry, hardState, places } from '../../support/storage/samples.js';
 import { watchDrivers, watchStatements } from '../../support/storage/watch-statements.js';
 import type { AroundStatement } from '../../support/storage/watch-statements.js';
 
@@ -108,6 +108,31 @@ describe('a log that is opened after a crash', () => {
       return send();
     };
   }
+
+  it.each([
+    { batches: 520, bytes: 10, transactions: 2 },
+    { batches: 5, bytes: 2 ** 20, transactions: 3 },
+  ])(
+    'has $batches batches of $bytes bytes compacted in $transactions steps',
+    async ({ batches, bytes, transactions }) => {
+      const { log, dataSource } = await storeIn(root);
+      await log.open('n1');
+      await dataSource.query('PRAGMA synchronous = OFF');
+      for (let index = 1; index <= batches; index += 1) {
+        await log.write(append([{ ...entry(index), data: new Uint8Array(bytes) }], hardState(1)));
+      }
+      const statements: string[] = [];
+      const record: AroundStatement = (send, sql) => {
+        statements.push(sql);
+        return send();
+      };
+
+      await watchStatements(record, () => log.compact(batches));
+
+      expect(statements.filter((sql) => sql.startsWith('DELETE'))).toHaveLength(transactions);
+      expect(await dataSource.query('SELECT 1 FROM log_batch')).toEqual([]);
+    },
+  );
 
   async function found(directory: string): Promise<string> {
     const { log } = await storeIn(directory);
