@@ -10,6 +10,14 @@ const lockWaitPart = 0.9;
 const stayConnected = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
 
 /**
+ * Compressing batches and snapshots with the default method takes several times as long. A method that an administrator has
+ * chosen is kept, since a standby may lack lz4. Servers before version 14 have no choice.
+ */
+const compressQuickly =
+  "SELECT set_config(name, 'lz4', false) FROM pg_settings " +
+  "WHERE name = 'default_toast_compression' AND source = 'default' AND 'lz4' = ANY(enumvals)";
+
+/**
  * With these the server ends the sessions of a vanished machine, and so releases their locks, after 60 seconds. A node
  * that is only cut off notices that within 40 seconds, so it leaves the cluster before a successor can start.
  */
@@ -21,6 +29,7 @@ export async function configureSession(session: PostgresSession, timeoutMs: numb
   await session.query('SET client_min_messages = warning');
   await session.query(`SET lock_timeout = ${Math.round(lockWaitPart * timeoutMs)}`);
   await session.query(stayConnected);
+  await session.query(compressQuickly);
   const idleSeconds = await limitSetting(session, 'tcp_keepalives_idle', keepAlive.idleSeconds);
   const intervalSeconds = await limitSetting(session, 'tcp_keepalives_interval', keepAlive.intervalSeconds);
   const count = await limitSetting(session, 'tcp_keepalives_count', keepAlive.count);

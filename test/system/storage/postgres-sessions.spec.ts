@@ -7,7 +7,7 @@ import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { standardPostgresUrl } from '../../../src/config/values/postgres-url.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { PostgresFixture, sessionsOf } from '../../support/storage/postgres-fixture.js';
-import { append, entry, hardState, places } from '../../support/storage/samples.js';
+import { append, chunksAt, entry, hardState, places, takeSnapshot } from '../../support/storage/samples.js';
 
 /** A server takes its time to start. */
 /** Hundredths of a second, the unit of /proc/net/tcp. */
@@ -72,6 +72,24 @@ describeWithPostgres('the sessions of a node', () => {
       await session.close();
       expect(rows.map(({ setting }) => Number(setting))).toEqual(expected);
     }
+  });
+
+  it.each([
+    { settings: [], method: 'lz4' },
+    { settings: ['default_toast_compression=pglz'], method: 'pglz' },
+  ])('compress with $method on a server with $settings', async ({ settings, method }) => {
+    await startServer(settings);
+    const { log, snapshots } = fixture.start();
+    await log.open('n1');
+    await log.write(append([{ ...entry(1), data: new Uint8Array(100_000) }], hardState(1)));
+    await takeSnapshot(snapshots, 1, { chunks: chunksAt(1, 1, 100_000) });
+
+    expect(
+      await server.query(
+        'SELECT pg_column_compression(payload) AS log, pg_column_compression(data) AS snapshot ' +
+          `FROM ${fixture.schema}.log_batch, ${fixture.schema}.snapshot_chunk`,
+      ),
+    ).toEqual([{ log: method, snapshot: method }]);
   });
 
   it('wait for an earlier session of their own whose backend hangs', async () => {
