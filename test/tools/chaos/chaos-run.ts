@@ -79,7 +79,11 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
     print,
   });
   stage.print(`seed ${options.seed}, ${options.nodeCount} nodes, flags ${flags.join(' ')}, folder ${stage.folder}`);
-  const setUp = describeSite(stage.site, options.storage);
+  const { database } = stage.cluster.plan;
+  const setUp = [
+    ...describeSite(stage.site, options.storage),
+    ...(database === null ? [] : [await database.describe()]),
+  ];
   setUp.forEach(stage.print.bind(stage));
   const endNow = (): void => {
     stage.cluster.killNow();

@@ -2,7 +2,6 @@ import { EventEmitter } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { Random } from '../../../src/lib/random.js';
 import { checkProgress, checkRun } from './checks/check-run.js';
 import type { FinalState } from './checks/final-state.js';
@@ -11,6 +10,7 @@ import type { Patch } from './cluster/build.js';
 import { ChaosCluster } from './cluster/chaos-cluster.js';
 import type { ClusterPlan } from './cluster/chaos-cluster.js';
 import type { ChaosNode, ProcessEnd } from './cluster/chaos-node.js';
+import { ChaosDatabase } from './database/chaos-database.js';
 import { Network } from './network/network.js';
 import { Site } from './site/site.js';
 import { allKeys } from './workload/all-keys.js';
@@ -55,7 +55,7 @@ export class ChaosStage {
   private constructor(
     readonly plan: StagePlan,
     readonly folder: string,
-    { program, server, network, site }: Pick<ClusterPlan, 'program' | 'server' | 'network' | 'site'>,
+    { program, database, network, site }: Pick<ClusterPlan, 'program' | 'database' | 'network' | 'site'>,
     readonly random: Random,
   ) {
     this.network = network;
@@ -69,8 +69,8 @@ export class ChaosStage {
       nodeCount: plan.nodeCount,
       clients: plan.clients,
       flags: plan.flags,
-      smallDisks: plan.smallDisks && server === null,
-      server,
+      smallDisks: plan.smallDisks && database === null,
+      database,
       network,
       site,
       onEnd: (node, end, isExpected) => {
@@ -87,12 +87,11 @@ export class ChaosStage {
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-chaos-'));
     try {
       const program = await copyBuild(join(folder, 'build'), plan.patches, plan.checkout);
-      // A server of the run's own: it is stopped and started.
-      const server = plan.storage === 'postgres' ? await PostgresServer.start({ settings: [] }) : null;
       const random = new Random(plan.seed);
       const network = new Network(random.fork());
       const site = await Site.start(join(folder, 'site'), network);
-      return new ChaosStage(plan, folder, { program, server, network, site }, random);
+      const database = plan.storage === 'postgres' ? await ChaosDatabase.start(folder, site.certificates) : null;
+      return new ChaosStage(plan, folder, { program, database, network, site }, random);
     } catch (error) {
       await rm(folder, { recursive: true, force: true });
       throw error;
@@ -134,7 +133,7 @@ export class ChaosStage {
   /** Ends all processes; keeps the folder where there are findings, and says where. */
   async clear(findings: readonly Finding[]): Promise<void> {
     await this.cluster.stop();
-    await this.cluster.plan.server?.stop();
+    await this.cluster.plan.database?.stop();
     await this.network.close();
     await this.site.stop();
     await this.recorder.close();

@@ -1,4 +1,19 @@
-/** What goes wrong with processes, their disks and their database server, and how often in proportion to the others. */
+/** What an administrator or a failure does to the Postgres server, and how often in proportion to the others. */
+export const serverFaults = {
+  'server-stop': 2,
+  'server-crash': 2,
+  'server-sessions': 4,
+  'server-cancel': 3,
+  'server-reload': 5,
+  'server-vacuum': 3,
+  'server-reindex': 2,
+  'server-dump': 2,
+  'server-failover': 3,
+  'server-pooler': 3,
+  'server-full': 3,
+} as const;
+
+/** What goes wrong with processes, their disks and their database server. */
 export const processFaults = {
   'kill-leader': 4,
   'kill-follower': 2,
@@ -16,9 +31,7 @@ export const processFaults = {
   'add-node': 1,
   'remove-node': 2,
   'replace-node': 2,
-  'server-stop': 2,
-  'server-crash': 2,
-  'server-sessions': 4,
+  ...serverFaults,
 } as const;
 
 /** What goes wrong between nodes, and between clients and nodes. */
@@ -48,6 +61,7 @@ export const siteFaults = {
 type SiteFaults = typeof siteFaults;
 
 export type SiteFaultKind = { [Group in keyof SiteFaults]: keyof SiteFaults[Group] }[keyof SiteFaults];
+export type ServerFaultKind = keyof typeof serverFaults;
 export type ProcessFaultKind = keyof typeof processFaults;
 export type NetworkFaultKind = keyof typeof networkFaults;
 export type FaultKind = ProcessFaultKind | NetworkFaultKind | SiteFaultKind;
@@ -65,7 +79,7 @@ export const calmKinds: readonly FaultKind[] = [
 /** What is about files, and what about a database server. */
 const kindsOf: Readonly<Record<'sqlite' | 'postgres', readonly FaultKind[]>> = {
   sqlite: ['storage-error', 'storage-kill', 'slow-disk', 'no-space', 'fill-disk'],
-  postgres: ['server-stop', 'server-crash', 'server-sessions'],
+  postgres: Object.keys(serverFaults) as ServerFaultKind[],
 };
 
 export const faultKinds = [processFaults, networkFaults, ...Object.values(siteFaults)].flatMap((kinds) =>

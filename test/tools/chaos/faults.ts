@@ -4,8 +4,9 @@ import type { Random } from '../../../src/lib/random.js';
 import { pick, pickWeighted, shuffled, spread } from '../../support/draw.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';
 import type { ChaosNode } from './cluster/chaos-node.js';
+import { drawServerFault, isServerFault } from './database/server-faults.js';
 import { drawFailpoint } from './draw-failpoint.js';
-import type { FaultKind, ProcessFaultKind } from './fault-kinds.js';
+import type { FaultKind, ProcessFaultKind, ServerFaultKind } from './fault-kinds.js';
 import { removingNode, replacingNode } from './membership-faults.js';
 import { nodeIds } from './site/site.js';
 
@@ -32,7 +33,9 @@ export interface FaultDraw {
 /** A process that failed may take this long to be gone, in milliseconds. */
 const dyingMs = 500;
 
-const makers: Readonly<Record<ProcessFaultKind, (kind: ProcessFaultKind, draw: FaultDraw) => Fault | null>> = {
+type NodeFaultKind = Exclude<ProcessFaultKind, ServerFaultKind>;
+
+const makers: Readonly<Record<NodeFaultKind, (kind: ProcessFaultKind, draw: FaultDraw) => Fault | null>> = {
   'kill-leader': killing,
   'kill-follower': killing,
   'kill-minority': killing,
@@ -49,14 +52,11 @@ const makers: Readonly<Record<ProcessFaultKind, (kind: ProcessFaultKind, draw: F
   'add-node': addingNode,
   'remove-node': removingNode,
   'replace-node': replacingNode,
-  'server-stop': stoppingServer,
-  'server-crash': stoppingServer,
-  'server-sessions': endingSessions,
 };
 
 /** Draws what happens to processes and disks; null where the kind cannot happen at present. */
-export function drawProcessFault(kind: ProcessFaultKind, draw: FaultDraw): Fault | null {
-  return makers[kind](kind, draw);
+export function drawProcessFault(kind: ProcessFaultKind, draw: FaultDraw): Promise<Fault | null> | Fault | null {
+  return isServerFault(kind) ? drawServerFault(kind, draw) : makers[kind](kind, draw);
 }
 
 function victims(kind: ProcessFaultKind, { cluster, random, leader }: FaultDraw): ChaosNode[] {
@@ -213,35 +213,6 @@ function addingNode(kind: ProcessFaultKind, { cluster, random, holdMsMax }: Faul
       const node = await cluster.prepareNode();
       node.start(...cluster.joinFlags(node));
     },
-    end: () => Promise.resolve(),
-  };
-}
-
-function stoppingServer(kind: ProcessFaultKind, { cluster, random, holdMsMax }: FaultDraw): Fault | null {
-  const { server } = cluster.plan;
-  if (server === null) {
-    return null;
-  }
-  return {
-    kind,
-    text: kind === 'server-crash' ? 'the Postgres server crashes' : 'the Postgres server is stopped',
-    holdMs: spread(random, { from: 100, to: holdMsMax }),
-    begin: () => (kind === 'server-crash' ? server.crash() : server.pause()),
-    end: () => server.resume(),
-  };
-}
-
-function endingSessions(kind: ProcessFaultKind, { cluster, random, leader }: FaultDraw): Fault | null {
-  const { server } = cluster.plan;
-  if (server === null) {
-    return null;
-  }
-  const node = random.chance(0.5) && leader !== null ? leader : pick(random, cluster.nodes);
-  return {
-    kind,
-    text: `the sessions of ${node.id} at the Postgres server are ended`,
-    holdMs: 0,
-    begin: () => server.endSessions(`raftdb_${node.id}`),
     end: () => Promise.resolve(),
   };
 }

@@ -11,10 +11,10 @@ import { summaryOf } from './summary.js';
  * @throws if a check finds a violation, with the command that replays the run and its log.
  */
 export async function runFreshSeed(
-  shape: Pick<ChaosOptions, 'workload' | 'storage' | 'clientCount' | 'seconds'>,
+  shape: Pick<ChaosOptions, 'workload' | 'storage' | 'clientCount' | 'seconds'> & Partial<Pick<ChaosOptions, 'faults'>>,
   signal: AbortSignal,
 ): Promise<ChaosResult> {
-  const options = { ...shape, seed: drawnSeed(), nodeCount: 3, faults: null, flags: [] };
+  const options = { faults: null, ...shape, seed: drawnSeed(), nodeCount: 3, flags: [] };
   const replay = `Replay with: ${replayCommand(options)}`;
   // Printed first, for a run that hangs or fails in another way.
   process.stderr.write(`${replay}\n`);

@@ -27,7 +27,7 @@ export interface Pace {
 
 interface Lane<Kind extends FaultKind> extends Pace {
   readonly weights: Readonly<Partial<Record<Kind, number>>>;
-  readonly draw: (kind: Kind, draw: SiteFaultDraw) => Fault | null;
+  readonly draw: (kind: Kind, draw: SiteFaultDraw) => Promise<Fault | null> | Fault | null;
 }
 
 export interface SchedulePlan {
@@ -87,7 +87,7 @@ async function runLane<Kind extends FaultKind>(
       continue;
     }
     const leader = await cluster.leader();
-    const fault = draw(kind, { cluster, random, leader, holdMsMax, isCalm, nodeInUse: plan.nodeInUse() });
+    const fault = await draw(kind, { cluster, random, leader, holdMsMax, isCalm, nodeInUse: plan.nodeInUse() });
     if (fault !== null && !isAborted(plan.signal)) {
       const over = await runFault(fault, plan);
       past.push(over);

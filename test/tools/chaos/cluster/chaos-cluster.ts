@@ -1,9 +1,10 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeStatus } from '../../../../src/api/cluster.js';
 import { at } from '../../../../src/lib/assert.js';
 import { freePorts } from '../../../support/ports.js';
-import type { PostgresServer } from '../../../support/postgres/postgres-server.js';
+import type { ChaosDatabase } from '../database/chaos-database.js';
 import type { Network } from '../network/network.js';
 import { hostOf } from '../site/certificates.js';
 import { nodeIds } from '../site/site.js';
@@ -34,16 +35,11 @@ export interface ClusterPlan {
   /** Whether the data go to disks that can be filled, where the machine allows that. */
   readonly smallDisks: boolean;
   /** Holds the data of all nodes, a schema each; null: they are in files. */
-  readonly server: PostgresServer | null;
+  readonly database: ChaosDatabase | null;
   readonly network: Network;
   readonly site: Site;
   /** Called when a process ends. */
   readonly onEnd: WatchEnd;
-}
-
-/** A start may fall into the longest absence of the server or its name. */
-function postgresVariables(url: string): Record<string, string> {
-  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: url, RAFTDB_POSTGRES_TIMEOUT_MS: '600000' };
 }
 
 /** Longest wait for a cluster to form or to recover, in milliseconds: far above what a loaded machine needs. */
@@ -66,22 +62,18 @@ export class ChaosCluster {
 
   /** Starts all nodes and waits until each is a voter that knows a leader. Then creates the tokens and schemas. */
   async start(): Promise<void> {
-    const { site, server } = this.plan;
-    if (server !== null) {
-      await site.securePostgres(server);
-    }
     for (let count = 0; count < this.plan.nodeCount; count += 1) {
       const node = await this.prepareNode();
       node.start(...this.joinFlags(node));
     }
     await Promise.all(this.nodes.map((node) => this.ready(node)));
-    await site.provision(at(this.nodes, 0).plan.httpPort);
+    await this.plan.site.provision(at(this.nodes, 0).plan.httpPort);
     await this.settle();
   }
 
   /** Makes the ports, proxies and folders of one more node, without starting it. */
   async prepareNode(): Promise<ChaosNode> {
-    const { folder, network, clients, program, site, server, onEnd } = this.plan;
+    const { folder, network, clients, program, site, database, onEnd } = this.plan;
     const id = at(nodeIds, this.nodes.length);
     const flags = [...this.plan.flags, ...(await site.secureNode(id))];
     const { launcher, env } = site.machine(id, new URL('../network/record-dials.mjs', import.meta.url));
@@ -107,7 +99,7 @@ export class ChaosCluster {
           ...env,
           CHAOS_DIALS: dials,
           CHAOS_NODE_ID: id,
-          ...(server === null ? {} : postgresVariables(site.postgresUrl(server))),
+          ...database?.variablesFor(this.nodes.length),
         },
         flags: isSmall ? [...flags, '-storage-reserve-bytes', String(8 * 1024 * 1024)] : flags,
       },
@@ -131,9 +123,9 @@ export class ChaosCluster {
 
   /** Takes the disk of a node that does not run. From now on it starts as its own replacement. */
   async wipe(node: ChaosNode): Promise<void> {
-    const { server } = this.plan;
+    const server = this.plan.database?.server;
     this.wiped.add(node);
-    if (server === null) {
+    if (server === undefined) {
       // One that ended while its program was being loaded has not made its folder yet.
       await rm(node.plan.dataDir, { recursive: true, force: true });
       return;
@@ -148,6 +140,21 @@ export class ChaosCluster {
     const view = leader === null || leader === except ? null : await this.view(leader);
     const voters = view?.members.filter(({ voter }) => voter).map(({ id }) => id) ?? [];
     return voters.length === this.nodes.length && this.nodes.every(({ id }) => voters.includes(id));
+  }
+
+  /** Whether every node is a voter that has opened its data, so that none is starting or about to rejoin. */
+  async hasStarted(): Promise<boolean> {
+    const isStarted = async ({ plan }: ChaosNode): Promise<boolean> => {
+      const status = await send(false, {
+        port: plan.httpPort,
+        method: 'GET',
+        path: '/status',
+        timeoutMs: viewWithinMs,
+      });
+      return ['running', 'recovering'].includes((jsonOf(status) as NodeStatus).node.phase);
+    };
+    const started = await Promise.all(this.nodes.map((node) => isStarted(node).catch(() => false)));
+    return !started.includes(false) && this.isWhole();
   }
 
   node(id: string): ChaosNode {

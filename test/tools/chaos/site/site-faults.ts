@@ -52,12 +52,12 @@ function victim({ random, cluster, nodeInUse }: SiteFaultDraw): string {
 
 function failingLookups(kind: LookupFault['kind'], draw: SiteFaultDraw): Effect | null {
   const { random, cluster, isCalm } = draw;
-  const { site, network, server } = cluster.plan;
+  const { site, network, database } = cluster.plan;
   const { nameServers } = site;
   if (nameServers === null) {
     return null;
   }
-  const id = random.chance(0.7) ? victim(draw) : pick(random, server === null ? ['issuer'] : ['issuer', 'postgres']);
+  const id = random.chance(0.7) ? victim(draw) : pick(random, database === null ? ['issuer'] : ['issuer', 'postgres']);
   const name = kind === 'slow' || random.chance(0.4) ? null : hostOf(id);
   return {
     text: `lookups of ${name ?? 'all names'}${isCalm ? ', and every connection is reset once' : ''}`,

@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { chown, mkdir, stat, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RaftdbClient } from '../../../../packages/client/src/index.js';
 import { shippedNode } from '../../../support/cluster/shipped-node.js';
-import type { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import { applicationPrefix, counterKey } from '../availability/protocol.js';
 import { holdersPrefix } from '../holders/settings.js';
 import type { Network } from '../network/network.js';
@@ -75,26 +74,6 @@ export class Site {
       ...['-root-token-file', join(this.folder, 'root-token')],
       ...['-jwt-issuers', this.issuer.signer.setting({ caFile: certificates.caFile })],
     ];
-  }
-
-  /** Turns on TLS at the server. */
-  async securePostgres(server: PostgresServer): Promise<void> {
-    const data = String((await server.query('SHOW data_directory'))[0]?.data_directory);
-    const { uid, gid } = await stat(data);
-    const { cert, key } = await this.certificates.issue('postgres');
-    for (const [name, text] of Object.entries({ 'server.crt': cert, 'server.key': key })) {
-      await writeFile(join(data, name), text, { mode: 0o600 });
-      await chown(join(data, name), uid, gid);
-    }
-    await server.query('ALTER SYSTEM SET ssl = on');
-    await server.query('SELECT pg_reload_conf()');
-  }
-
-  postgresUrl(server: PostgresServer): string {
-    const url = new URL(server.url);
-    url.hostname = hostOf('postgres');
-    url.search = new URLSearchParams({ sslmode: 'verify-full', sslrootcert: this.certificates.caFile }).toString();
-    return url.href;
   }
 
   /** Creates the tokens and schemas through the node at this port. */
