@@ -24,8 +24,9 @@ Starts everything that it measures on this machine and writes all figures to ben
 Flags are shown with their defaults.
 
   compare    this build beside the builds in --from FOLDER,FOLDER and etcd (by h2load and npm etcd3), as ratios; needs wrk
-             --only write64,write256,read64,gets256,puts1,puts64,puts256 --rounds 6 --seconds 10 --warm-up 6
+             --only write64,write256,read64,gets256,puts1,puts64,puts256 (also bulk16) --rounds 6 --seconds 10 --warm-up 6
              --node PROGRAM runs nodes and clients with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
+             --postgres gives the nodes of each build a Postgres server, whose processor time is not counted
   cost       CPU time and allocations per call, beside the builds in --from FOLDER,FOLDER; shows about 3 %; needs Linux and taskset
              --only puts1,gets1,puts64,gets256 (also puts256,locks1) --seconds 20 --warm-up 20 (both per workload); --node PROGRAM
   lone       one call at a time, with the CPU time of each main thread: cold and warm writes beside a minimal replicated store (the floor),

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
+import { PostgresServer } from '../../test/support/postgres/postgres-server.js';
 import { builtClientUrl } from './built-client.js';
 import { command, readNames, UsageError } from './command.js';
 import { buildsIn, programIn } from './compare/builds.js';
@@ -24,13 +25,14 @@ const names = Object.keys(comparedWorkloads) as (keyof typeof comparedWorkloads)
 
 const defaults = {
   from: '',
-  only: names.join(','),
+  only: names.filter((name) => name !== 'bulk16').join(','),
   rounds: 6,
   seconds: 10,
   'warm-up': 6,
   node: process.execPath,
   'no-etcd': false,
   bare: false,
+  postgres: false,
   chart: '',
 };
 
@@ -56,10 +58,12 @@ export const compare = command(defaults, async (flags) => {
   const caption = `3 nodes and their clients on ${cpus().length} cores, values of 256 bytes, Node.js ${nodeVersion}`;
   console.log(caption);
   const contenders: Contender[] = [];
+  const servers: PostgresServer[] = [];
   try {
     for (const [name, folder] of builds) {
       const client = workloads.some(({ isByClient }) => isByClient) ? builtClientUrl(folder) : null;
       const system = await RaftdbCluster.start({
+        env: flags.postgres ? await startPostgres(servers) : {},
         program: programIn(folder),
         launchers: Array.from({ length: 3 }, () => [flags.node]),
       });
@@ -82,8 +86,16 @@ export const compare = command(defaults, async (flags) => {
   } finally {
     contenders.forEach(({ program }) => program?.stop());
     await Promise.all(systemsOf(contenders).map((system) => system.stop()));
+    await Promise.all(servers.map((server) => server.stop()));
   }
 });
+
+/** Adds a server to `servers`. @returns The variables of the nodes that use it. */
+async function startPostgres(servers: PostgresServer[]): Promise<Record<string, string>> {
+  const server = await PostgresServer.start({ settings: [] });
+  servers.push(server);
+  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
+}
 
 async function etcdContenders(node: string): Promise<Contender[]> {
   const system = await startEtcd();

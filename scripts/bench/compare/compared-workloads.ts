@@ -1,6 +1,7 @@
+import { assert } from '../../../src/lib/assert.js';
 import { raftdbDialect } from '../load/requests.js';
 import type { Dialect } from '../load/requests.js';
-import { get, put } from '../load/workloads.js';
+import { entryOf, get, KEYS, put } from '../load/workloads.js';
 import type { Workload } from '../load/workloads.js';
 
 const postingDialect: Dialect = {
@@ -19,6 +20,7 @@ export interface ComparedWorkload extends Workload {
 export const comparedWorkloads = {
   write64: post(64),
   write256: post(256),
+  bulk16: postMany(16),
   read64: get({ clients: 64 }),
   gets256: byClient('256 concurrent consistent gets', get({ clients: 256 })),
   puts1: byClient('one writer', put({ clients: 1 })),
@@ -36,5 +38,21 @@ function post(clients: number): Workload {
     ...workload,
     name: workload.name.replace('PUT', 'POST /key'),
     draw: (dialect, random) => workload.draw(dialect === raftdbDialect ? postingDialect : dialect, random),
+  };
+}
+
+function postMany(clients: number): Workload {
+  const count = 64;
+  return {
+    name: `POST /key with ${count} keys, ${clients} clients`,
+    group: 'put',
+    clients,
+    requests: 512,
+    draw: (dialect, random) => {
+      const first = random.between({ from: 0, until: KEYS - count });
+      const request = dialect.putMany(Array.from({ length: count }, (_, place) => entryOf(first + place)));
+      assert(request !== null, 'this workload is for systems that write several keys at once');
+      return request;
+    },
   };
 }
