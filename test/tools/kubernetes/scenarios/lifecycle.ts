@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import { expose } from '../expose.js';
-import { manual } from '../manual.js';
+import { follow, manual } from '../manual.js';
 import {
   connectSecurely,
   eviction,
@@ -118,6 +118,16 @@ export const postgres: Scenario = {
     await steps.fault('the server crashes and returns', async () => {
       await server.crash();
       await server.resume();
+    });
+    await steps.fault('a schema is damaged', async () => {
+      const schema = `raftdb_${await shell.run('echo "$NAMESPACE"')}_raftdb-1`;
+      await server.query(`UPDATE "${schema}".node_identity SET checksum = checksum # 1`);
+      await server.endSessions(schema);
+      await shell.until('kubectl logs raftdb-1', /the stored data are damaged/);
+    });
+    await steps.planned('replace the schema', async () => {
+      await follow(shell, 'recovery-kubernetes#With Postgres');
+      await expectVoters(shell, 3);
     });
   },
 };
