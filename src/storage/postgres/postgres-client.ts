@@ -15,6 +15,7 @@ import { answerCall } from '../sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { chooseSchema } from './choose-schema.js';
 import { connectPostgres } from './connect-postgres.js';
+import type { PostgresSessions } from './connect-postgres.js';
 import { DurabilityCheck, weakServer } from './durability-check.js';
 import { LossMark } from './loss-mark.js';
 import { OwnerEpoch } from './owner-epoch.js';
@@ -23,6 +24,7 @@ import { isTlsRefusal, toPostgresError } from './postgres-error.js';
 import { sessionName } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import type { PostgresSession } from './postgres-session.js';
+import { requireSpace } from './require-space.js';
 import { schemaBytes } from './schema-size.js';
 
 /** The pause between two checks of a session. The checks also keep a proxy from closing it as idle. */
@@ -48,6 +50,8 @@ export class PostgresClient extends StorageClient {
   private lossMark: LossMark | null = null;
   /** The log of the latest sessions. It knows which writes the server has confirmed. */
   private latestLog: LogTables | null = null;
+  /** Whether a write to the log has found no space, and none has been seen since. */
+  private lacksSpace = false;
   /** The first sessions that missed a table. */
   private firstDropped: NodeTables | null = null;
 
@@ -101,10 +105,8 @@ export class PostgresClient extends StorageClient {
         await lossMark.requireUnset();
       }
       const opened = await lossMark.setOnLoss(async () => {
-        if (sessions.weak.length > 0) {
-          // A weak server is the one that loses writes, and only this process can notice that.
-          await tables.log.requireKept();
-          throw weakServer(sessions.weak, { isOutage: true });
+        if (isReconnect) {
+          await this.requireWritable(tables.log, sessions);
         }
         return tables.open(nodeId, take);
       });
@@ -118,8 +120,20 @@ export class PostgresClient extends StorageClient {
     }
   }
 
+  /** Only this process can notice lost writes, so it looks for them before it waits for anything. */
+  private async requireWritable(log: LogTables, sessions: PostgresSessions): Promise<void> {
+    await log.requireKept();
+    if (sessions.weak.length > 0) {
+      throw weakServer(sessions.weak, { isOutage: true });
+    }
+    if (this.lacksSpace) {
+      await requireSpace(sessions.log);
+      this.lacksSpace = false;
+    }
+  }
+
   protected ask<Name extends CallName>(name: Name, values: CallValues<Name>): Promise<CallResult<Name>> {
-    const answer = this.within((tables) => answerCall(tables, name, values));
+    const answer = this.within((tables) => answerCall(tables, name, values), name === 'writeLog');
     return name === 'setClusterId' && this.options.isRecovery === true ? this.finishRecovery(answer) : answer;
   }
 
@@ -131,7 +145,7 @@ export class PostgresClient extends StorageClient {
   }
 
   /** Runs a task that needs both sessions. After a session has failed, every call is refused. */
-  private async within<T>(task: (tables: NodeTables) => Promise<T>): Promise<T> {
+  private async within<T>(task: (tables: NodeTables) => Promise<T>, isLogWrite = false): Promise<T> {
     const { tables } = this;
     if (this.refusal !== null || tables === null) {
       throw this.refusal ?? closed();
@@ -140,6 +154,7 @@ export class PostgresClient extends StorageClient {
       return await task(tables);
     } catch (thrown) {
       const error = this.asOutageIfDropped(thrown, tables);
+      this.lacksSpace ||= isLogWrite && isFull(error);
       // A snapshot that finds no space leaves the log usable.
       if (isOutage(error) && !isFull(error) && this.tables === tables) {
         this.refusal ??= error;

@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
 import { ProcessCluster, quickBootstrap } from '../../support/cluster/process-cluster.js';
@@ -5,6 +6,7 @@ import { read } from '../../support/http/http-client.js';
 import { describeIf } from '../../support/optional.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { canStartPostgres } from '../../support/postgres/postgres.js';
+import { endOf, startIn } from '../../support/raftctl.js';
 
 describeIf(canStartPostgres())('a node on Postgres', () => {
   let server: PostgresServer;
@@ -26,13 +28,39 @@ describeIf(canStartPostgres())('a node on Postgres', () => {
   const put = async (key: string): Promise<number> =>
     (await node.json(`/key/${key}`, { method: 'PUT', body: '1' })).status;
 
-  it('backs off from a server that accepts its sessions but fails every write', async () => {
-    await server.query(
-      'CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE internal_error; END$$;' +
+  function failWrites(condition: string): Promise<unknown> {
+    return server.query(
+      `CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE ${condition}; END$$;` +
         'CREATE TRIGGER fail BEFORE INSERT ON raftdb_node01.log_batch EXECUTE FUNCTION fail()',
     );
+  }
+
+  it('stays in one outage while the server is full, and serves stale reads', async () => {
+    const connects = async (): Promise<number> =>
+      Number((await server.query('SELECT epoch FROM raftdb_node01.store_owner'))[0]?.epoch);
+    expect(await put('kept')).toBe(200);
+    const before = await connects();
+    await failWrites('disk_full');
     expect(await put('a')).not.toBe(200);
-    const pausesMs = (): number[] => [...node.output.matchAll(/is back after (\d+) ms/g)].map(([, ms]) => Number(ms));
+    await node.until(async () => (await connects()) > before + 3, 'reconnecting');
+
+    expect(node.output).not.toContain('the storage is back');
+    expect(await read(node, 'kept', 'stale')).toBe(1);
+    const { out } = await endOf(startIn(tmpdir(), ['status', '--endpoints', node.url], {}));
+    expect(out).toMatch(/no space is left at the Postgres server[^]*DISK_FULL/);
+    expect(out).not.toContain('Delete keys');
+
+    await server.query('DROP FUNCTION fail CASCADE');
+    await node.ready();
+    expect(await put('a')).toBe(200);
+  });
+
+  it('backs off from a server that accepts its sessions but fails every write', async () => {
+    const { length } = node.output;
+    await failWrites('internal_error');
+    expect(await put('a')).not.toBe(200);
+    const pausesMs = (): number[] =>
+      [...node.output.slice(length).matchAll(/is back after (\d+) ms/g)].map(([, ms]) => Number(ms));
     await node.until(() => Promise.resolve(pausesMs().length >= 7), 'reconnecting');
     expect(Math.max(...pausesMs())).toBeGreaterThan(900);
     expect(node.output).toContain('the Postgres server failed');

@@ -80,7 +80,8 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
       ...cluster.alarms.map(({ code, detail }) => `${code}: ${inCommands(detail)}`),
       ...found.warnings.map(warningLine),
       found.unchecked.length === 0 ? null : `not checked for warnings: ${found.unchecked.join(', ')}`,
-      ...(storage.isFull ? [full] : []),
+      // A node that waits for space takes no deletes, and its alarm says so.
+      storage.isFull && node.node.phase !== 'recovering' ? full : null,
       ...cluster.changes.map(({ detail }) => detail),
     ].filter((note) => note !== null);
     // A node knows no members, and no current figures, until it has loaded its data.
