@@ -68,6 +68,11 @@ describe('an error of the connection', () => {
     expect(toPostgresError(cause)).toMatchObject({ code: 'DISCONNECTED', isOutage: true });
   });
 
+  it('says that the server cannot be reached only if that is known', () => {
+    expect(toPostgresError(withCode('25006')).message).toMatch(/^the Postgres server is unavailable/);
+    expect(toPostgresError(new Error('Query read timeout')).message).toContain('its synchronous standby');
+  });
+
   it('names the error at each address of a host', () => {
     const cause = new AggregateError([withCode('EADDRNOTAVAIL'), withCode('ECONNREFUSED')]);
 

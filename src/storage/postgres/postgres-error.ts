@@ -44,7 +44,7 @@ const unfitTls =
 
 const advice: Partial<Record<StorageErrorCode, string>> = {
   FULL: 'no space is left at the Postgres server; free some',
-  DISCONNECTED: 'the Postgres server cannot be reached',
+  DISCONNECTED: 'the Postgres server is unavailable',
   LOCKED: 'a table of this node stays locked at the Postgres server, as by VACUUM FULL or a long transaction',
   UNUSABLE: 'Postgres refuses this node; check --postgres-url, the role and its privileges',
   IO: 'the Postgres server failed; check its log',
@@ -59,19 +59,13 @@ export function toPostgresError(cause: unknown): StorageError | InvariantViolati
   if (!driverErrors.test(native.name)) {
     return toStorageError(cause);
   }
-  const { message } = native;
-  if (unknownCa.test(native.code)) {
-    const text = `the certificate of the Postgres server is not trusted; name its CA with sslrootcert in the URL (${message})`;
-    return new StorageError('UNUSABLE', text, { cause });
-  }
-  if (isTlsRefusal(native)) {
-    const text = `TLS with the Postgres server failed; check the certificates, and the host and sslmode in the URL (${message})`;
-    return new StorageError('UNUSABLE', text, { cause });
-  }
   const code = codeOf(native);
+  if (code === null) {
+    return connectionError(native, cause);
+  }
   return code === 'CORRUPT'
-    ? corrupt(`${native.code}: ${message}`, { cause })
-    : new StorageError(code, `${advice[code] ?? ''} (${message})`, { cause, isOutage: code !== 'UNUSABLE' });
+    ? corrupt(`${native.code}: ${native.message}`, { cause })
+    : new StorageError(code, `${advice[code] ?? ''} (${native.message})`, { cause, isOutage: code !== 'UNUSABLE' });
 }
 
 /** Whether the certificates or the settings of TLS prevent a connection. */
@@ -79,10 +73,11 @@ export function isTlsRefusal({ code, message }: NativeError): boolean {
   return unknownCa.test(code) || unfitTls.test(code === '' ? message : code);
 }
 
-function codeOf({ code, severity, message }: NativeError): StorageErrorCode {
+/** @returns Null if the error is not a response of the server. */
+function codeOf({ code, severity, message }: NativeError): StorageErrorCode | null {
   const isSqlState = /^[0-9A-Z]{5}$/.test(code) && !/^E[A-Z]+$/.test(code);
   if (!isSqlState) {
-    return message.startsWith('SASL:') ? 'UNUSABLE' : 'DISCONNECTED';
+    return message.startsWith('SASL:') ? 'UNUSABLE' : null;
   }
   // For a statement this code is a fault such as a missing replica identity. A translated severity tells nothing.
   if (code === '55000' && severity === 'ERROR') {
@@ -90,4 +85,21 @@ function codeOf({ code, severity, message }: NativeError): StorageErrorCode {
   }
   const listed = serverClasses.find(([, prefixes]) => prefixes.some((prefix) => code.startsWith(prefix)));
   return listed?.[0] ?? (endingSeverities.includes(severity) ? 'DISCONNECTED' : 'IO');
+}
+
+function connectionError(native: NativeError, cause: unknown): StorageError {
+  const { code, message } = native;
+  if (unknownCa.test(code)) {
+    const text = `the certificate of the Postgres server is not trusted; name its CA with sslrootcert in the URL (${message})`;
+    return new StorageError('UNUSABLE', text, { cause });
+  }
+  if (isTlsRefusal(native)) {
+    const text = `TLS with the Postgres server failed; check the certificates, and the host and sslmode in the URL (${message})`;
+    return new StorageError('UNUSABLE', text, { cause });
+  }
+  if (message === 'Query read timeout') {
+    const text = 'the Postgres server does not respond in time; check it, its synchronous standby and the network';
+    return new StorageError('DISCONNECTED', text, { cause });
+  }
+  return new StorageError('DISCONNECTED', `the Postgres server cannot be reached (${message})`, { cause });
 }

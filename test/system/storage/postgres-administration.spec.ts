@@ -266,6 +266,19 @@ describeWithServer('with a synchronous standby', () => {
     expect(fixture.failures).toEqual([]);
   });
 
+  it('a process that finds the session of its predecessor waiting for it blames no second process', async () => {
+    const { log } = await startNode({ timeoutMs: 2000 });
+    await standby.stop();
+    await expect(log.write(append([entry(2)]))).rejects.toMatchObject({ isOutage: true });
+    await log.close();
+    const successor = new PostgresFixture(server, { schema: fixture.schema }).start().log;
+
+    await expect(successor.open('n1')).rejects.toMatchObject({
+      isOutage: true,
+      message: expect.stringContaining('waits for the synchronous standby'),
+    });
+  });
+
   it('a session that began with synchronous_commit=local waits for a standby that is added', async () => {
     await server.reload({ synchronous_standby_names: null, synchronous_commit: 'local' });
     const { log } = await startNode();
