@@ -104,6 +104,7 @@ export const postgres: Scenario = {
     shell.env.POSTGRES_PASSWORD = url.password;
     url.password = '';
     shell.env.POSTGRES_URL = url.href;
+    shell.env.NAMESPACE = shell.name;
     await shell.run(...manual('kubernetes#Install').slice(0, 1), ...manual('postgres#On Kubernetes'));
     await connectSecurely(context);
     await steps.planned('raise the memory, and the quota with it', async () => {
@@ -120,7 +121,7 @@ export const postgres: Scenario = {
       await server.resume();
     });
     await steps.fault('a schema is damaged', async () => {
-      const schema = `raftdb_${await shell.run('echo "$NAMESPACE"')}_raftdb-1`;
+      const schema = `raftdb_${shell.name}_raftdb-1`;
       await server.query(`UPDATE "${schema}".node_identity SET checksum = checksum # 1`);
       await server.endSessions(schema);
       await shell.until('kubectl logs raftdb-1', /the stored data are damaged/);
