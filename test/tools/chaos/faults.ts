@@ -8,6 +8,7 @@ import { drawServerFault, isServerFault } from './database/server-faults.js';
 import { drawFailpoint } from './draw-failpoint.js';
 import type { FaultKind, ProcessFaultKind, ServerFaultKind } from './fault-kinds.js';
 import { removingNode, replacingNode } from './membership-faults.js';
+import { pickVictim } from './pick-victim.js';
 import { nodeIds } from './site/site.js';
 
 /** Something that goes wrong for a while. */
@@ -144,8 +145,8 @@ function pausing(kind: ProcessFaultKind, draw: FaultDraw): Fault | null {
 }
 
 function failingStorage(kind: 'storage-error' | 'storage-kill' | 'slow-disk', draw: FaultDraw): Fault {
-  const { random, cluster, leader } = draw;
-  const node = random.chance(0.5) && leader !== null ? leader : pick(random, cluster.nodes);
+  const { random, cluster } = draw;
+  const node = pickVictim(draw);
   const failpoint = drawFailpoint(kind, random);
   const { place, when, skip, action } = failpoint;
   const isDeadly = kind !== 'slow-disk';
@@ -180,11 +181,11 @@ function withoutSpace(kind: ProcessFaultKind, draw: FaultDraw): Fault {
 }
 
 function fillingDisk(kind: ProcessFaultKind, draw: FaultDraw): Fault | null {
-  const { random, cluster, leader } = draw;
+  const { random, cluster } = draw;
   if (cluster.disks.count === 0) {
     return null;
   }
-  const node = random.chance(0.5) && leader !== null ? leader : pick(random, cluster.nodes);
+  const node = pickVictim(draw);
   const disk = join(cluster.plan.folder, `${node.id}.disk`);
   return {
     kind,

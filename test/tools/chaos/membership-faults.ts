@@ -2,6 +2,7 @@ import { pick, spread } from '../../support/draw.js';
 import type { ChaosNode } from './cluster/chaos-node.js';
 import type { ProcessFaultKind } from './fault-kinds.js';
 import type { Fault, FaultDraw } from './faults.js';
+import { pickVictim } from './pick-victim.js';
 import { send } from './workload/http-request.js';
 
 /** How long a removal may take, in milliseconds. */
@@ -12,7 +13,7 @@ const removalMs = 5000;
  * again, finds out, sets its data aside and joins as a new instance; where it was not removed it goes on as it was.
  */
 export function removingNode(kind: ProcessFaultKind, { cluster, random, leader, holdMsMax }: FaultDraw): Fault | null {
-  const node = random.chance(0.5) && leader !== null ? leader : pick(random, cluster.nodes);
+  const node = pickVictim({ random, leader, cluster });
   const others = cluster.nodes.filter((other) => other !== node && other.isRunning);
   if (others.length < 2) {
     return null;
@@ -43,7 +44,7 @@ async function remove(node: ChaosNode, asked: ChaosNode): Promise<void> {
 
 /** A member loses its disk and comes back as its own replacement; only while all others vote, as an operator would. */
 export function replacingNode(kind: ProcessFaultKind, { cluster, random, leader, holdMsMax }: FaultDraw): Fault {
-  const node = random.chance(0.5) && leader !== null ? leader : pick(random, cluster.nodes);
+  const node = pickVictim({ random, leader, cluster });
   const chosen = { isWiped: false };
   return {
     kind,

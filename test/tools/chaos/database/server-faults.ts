@@ -8,6 +8,7 @@ import type { PostgresServer } from '../../../support/postgres/postgres-server.j
 import { serverFaults } from '../fault-kinds.js';
 import type { FaultKind, ServerFaultKind } from '../fault-kinds.js';
 import type { Fault, FaultDraw } from '../faults.js';
+import { pickVictim } from '../pick-victim.js';
 import type { ChaosDatabase } from './chaos-database.js';
 
 type Effect = Pick<Fault, 'text' | 'begin' | 'end'> & Partial<Pick<Fault, 'holdMs'>>;
@@ -40,7 +41,7 @@ const effects: Readonly<Record<ServerFaultKind, (draw: Draw) => Promise<Effect |
     end: () => server.resume(),
   }),
   'server-sessions': (draw) => {
-    const id = victim(draw);
+    const id = pickVictim(draw).id;
     const begin = (): Promise<void> => draw.server.endSessions(`raftdb_${id}`);
     return { text: `the backends of ${id} are terminated`, holdMs: 0, begin, end: () => undefined };
   },
@@ -48,7 +49,7 @@ const effects: Readonly<Record<ServerFaultKind, (draw: Draw) => Promise<Effect |
   'server-reload': reloading,
   'server-vacuum': vacuuming,
   'server-reindex': (draw) => {
-    const sql = `REINDEX SCHEMA ${draw.random.chance(0.3) ? 'CONCURRENTLY ' : ''}raftdb_${victim(draw)}`;
+    const sql = `REINDEX SCHEMA ${draw.random.chance(0.3) ? 'CONCURRENTLY ' : ''}raftdb_${pickVictim(draw).id}`;
     return repeating(sql, () => maintain(draw.server.query(sql)));
   },
   'server-dump': ({ server }) => repeating('pg_dump', () => maintain(dump(server))),
@@ -70,10 +71,6 @@ export async function drawServerFault(kind: ServerFaultKind, draw: FaultDraw): P
   const { server, standby, pooler, disks } = database;
   const effect = await effects[kind]({ ...draw, server, standby, pooler, disks });
   return effect && { kind, holdMs: spread(draw.random, { from: 500, to: draw.holdMsMax }), ...effect };
-}
-
-function victim({ random, leader, cluster }: Draw): string {
-  return (random.chance(0.5) && leader !== null ? leader : pick(random, cluster.nodes)).id;
 }
 
 /** An effect that does something again and again. Its end reports an error. */
@@ -136,7 +133,7 @@ async function reloading({ random, server, cluster }: Draw): Promise<Effect | nu
 /** `VACUUM FULL` waits behind a transaction that has read a table, as `pg_dump` does, and the node waits behind both. */
 function vacuuming(draw: Draw): Effect {
   const { random, server } = draw;
-  const table = `raftdb_${victim(draw)}.${pick(random, ['log_batch', 'hard_state', 'store_owner', 'snapshot_chunk'])}`;
+  const table = `raftdb_${pickVictim(draw).id}.${pick(random, ['log_batch', 'hard_state', 'store_owner', 'snapshot_chunk'])}`;
   const sql = random.chance(0.3) ? 'VACUUM FULL' : `VACUUM FULL ${table}`;
   let reader: Client | undefined;
   const vacuum = repeating(`${sql} behind a reader of ${table}`, () => maintain(server.query(sql)));
