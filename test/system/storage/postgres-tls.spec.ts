@@ -38,8 +38,7 @@ describeWhereOpenssl('a Postgres server with TLS', () => {
     // Where root starts it, the server runs as another user, whose files these must be.
     const { uid, gid } = statSync(data);
     execFileSync('chown', [`${uid}:${gid}`, join(data, 'server.key'), join(data, 'server.crt')]);
-    await server.query('ALTER SYSTEM SET ssl = on');
-    await server.query('SELECT pg_reload_conf()');
+    await server.reload({ ssl: 'on' });
   });
 
   afterAll(async () => {
