@@ -7,6 +7,8 @@ const [first, second] = [[{ address: '127.0.0.1', family: 4 }], [{ address: '127
 
 let resolver: NameResolver;
 let queried: string[];
+/** What a direct query says about a name that the system does not find. */
+let isConfirmedMissing: boolean;
 /** What the name server responds, and when: addresses, or the code of an error. */
 let server: { result: LookupAddress[] | string; afterMs: number };
 
@@ -14,12 +16,14 @@ beforeEach(() => {
   jest.useFakeTimers();
   queried = [];
   server = { result: first, afterMs: 0 };
-  resolver = new NameResolver(async (name) => {
+  isConfirmedMissing = true;
+  const query = async (name: string) => {
     const { result, afterMs } = server;
     queried.push(name);
     await new Promise((resolve) => setTimeout(resolve, afterMs));
     return typeof result === 'string' ? Promise.reject(Object.assign(new Error(result), { code: result })) : result;
-  });
+  };
+  resolver = new NameResolver(query, () => Promise.resolve(isConfirmedMissing));
 });
 
 afterEach(() => {
@@ -70,16 +74,33 @@ it('shares one slow lookup, and keeps its result for later attempts', async () =
   expect(await resolveWithin(200)).toEqual(second);
 });
 
-it.each([0, 10_000])('uses the last addresses for ten minutes of lookups that fail after %d ms', async (afterMs) => {
-  await resolveWithin(86_400_000);
-  server = { result: 'EAI_AGAIN', afterMs };
-  for (let ms = 0; ms < 600_000; ms += 30_000) {
-    expect(await resolveWithin(30_000)).toEqual(first);
-  }
-  await resolveWithin(afterMs);
-  expect(await resolveWithin(afterMs)).toBe('EAI_AGAIN');
-  expect(resolver.problemOf('a')).toBe('DNS lookups of a fail with EAI_AGAIN');
-});
+it.each([
+  ['EAI_AGAIN', 0],
+  ['EAI_AGAIN', 10_000],
+  ['ENOTFOUND', 10_000],
+])(
+  'uses the last addresses for ten minutes of an outage that the system reports as %s after %d ms',
+  async (result, afterMs) => {
+    await resolveWithin(86_400_000);
+    server = { result, afterMs };
+    isConfirmedMissing = false;
+    for (let ms = 0; ms < 600_000; ms += 30_000) {
+      expect(await resolveWithin(30_000)).toEqual(first);
+    }
+    await resolveWithin(afterMs);
+    expect(await resolveWithin(afterMs)).toBe(result);
+  },
+);
+
+it.each(['EAI_AGAIN', 'ENOTFOUND'])(
+  'does not blame the name for an outage that the system reports as %s',
+  async (result) => {
+    await resolveWithin(0);
+    server.result = result;
+    isConfirmedMissing = false;
+    expect([await resolveWithin(0), resolver.problemOf('a')]).toEqual([first, 'DNS lookups of a fail with EAI_AGAIN']);
+  },
+);
 
 it('bridges a second outage, although no lookup has run since the first', async () => {
   await resolveWithin(0);
@@ -111,13 +132,6 @@ it('looks up one slow name at a time, and other names at once', async () => {
   await advance(10_000);
   await advance(0);
   expect(queried).toEqual(['a', 'c', 'b']);
-});
-
-it('does not prefetch at once, so that no lookup delays the exit of a short program', async () => {
-  const stop = resolver.prefetch(['a', 'b']);
-  await advance(0);
-  stop();
-  expect(queried).toEqual([]);
 });
 
 it('forgets the least recently used of more than 1000 names', async () => {

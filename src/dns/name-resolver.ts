@@ -3,6 +3,7 @@ import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 // The global timers of jsdom lack `unref` and `setImmediate`.
 import * as timers from 'node:timers';
+import { isConfirmedMissing } from './direct-query.js';
 
 /** A lookup has this long before the last addresses are used, so a host that has moved is found at once while DNS works. */
 const graceMs = 200;
@@ -18,9 +19,6 @@ const pauseMsMax = 60_000;
 
 /** How long a failed or slow lookup is reported if no other follows. */
 const reportedMs = 10_000;
-
-/** A running lookup delays the exit of the process, so a short program starts none that it does not need. */
-const prefetchAfterMs = 1000;
 
 const namesMax = 1000;
 
@@ -47,7 +45,10 @@ export class NameResolver {
   private readonly hosts = new Map<string, Host>();
   private slowLookups: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly query: (name: string) => Promise<Addresses> = systemLookup) {}
+  constructor(
+    private readonly query: (name: string) => Promise<Addresses> = systemLookup,
+    private readonly isMissing: (name: string, former: Addresses) => Promise<boolean> = isConfirmedMissing,
+  ) {}
 
   /** The current addresses, or the last ones if the lookup is late or fails. A name that does not exist has none. */
   resolve(name: string): Promise<Addresses> {
@@ -65,20 +66,14 @@ export class NameResolver {
     return host.pending;
   }
 
-  /** Looks up the names that are still unknown, one at a time and in the background. @returns A function that stops this. */
-  prefetch(names: readonly string[]): () => void {
-    const unknown = names.filter((name) => !this.hosts.has(name));
-    const next = (): void => {
-      const name = unknown.shift();
-      if (name !== undefined) {
-        this.resolve(name).then(next, next);
-      }
-    };
-    const timer = unknown.length === 0 ? undefined : timers.setTimeout(next, prefetchAfterMs).unref();
-    return () => {
-      unknown.length = 0;
-      timers.clearTimeout(timer);
-    };
+  hasAddresses(name: string): boolean {
+    return (this.hosts.get(name)?.addresses ?? null) !== null;
+  }
+
+  /** Whether the latest lookup of a name has succeeded, and was not slow. */
+  isHealthy(name: string): boolean {
+    const { errorCode, isSlow } = this.hosts.get(name)?.last ?? {};
+    return errorCode === null && isSlow === false;
   }
 
   /** What is wrong with the lookups of a name, as a clause for a message; null if nothing is. */
@@ -129,7 +124,7 @@ export class NameResolver {
       host.addresses = await this.query(name);
       host.failingMs = 0;
     } catch (error) {
-      errorCode = String((error as NodeJS.ErrnoException).code);
+      errorCode = await this.causeOf(error, name, host.addresses);
       const pauseMs = typeof host.last?.errorCode === 'string' ? startedMs - host.last.endedMs : 0;
       host.failingMs += Math.min(pauseMs, pauseMsMax) + performance.now() - startedMs;
       if (host.addresses === null || errorCode === 'ENOTFOUND' || host.failingMs >= failingMsMax) {
@@ -143,6 +138,12 @@ export class NameResolver {
       host.isLate = false;
     }
     return host.addresses;
+  }
+
+  /** `ENOTFOUND` only if that is certain enough to drop the addresses. Those of a deleted pod may soon belong to another. */
+  private async causeOf(error: unknown, name: string, former: Addresses | null): Promise<string> {
+    const code = String((error as NodeJS.ErrnoException).code);
+    return code === 'ENOTFOUND' && former !== null && !(await this.isMissing(name, former)) ? 'EAI_AGAIN' : code;
   }
 }
 

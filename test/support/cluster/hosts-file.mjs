@@ -49,4 +49,14 @@ dns.promises.lookup = async (name, options) => {
   return options?.all === true ? addresses : addresses[0];
 };
 
+const { resolve } = dns.promises.Resolver.prototype;
+
+dns.promises.Resolver.prototype.resolve = async function (name, type) {
+  if (!name.includes('.test')) {
+    return resolve.call(this, name, type);
+  }
+  // The name under a search domain is in no file.
+  return addressesOf(name.endsWith('.test') ? name : `${name}.test`).map(({ address }) => address);
+};
+
 syncBuiltinESMExports();

@@ -1,5 +1,5 @@
 import { request as httpRequest } from 'node:http';
-import type { Agent as HttpAgent, ClientRequest, RequestOptions } from 'node:http';
+import type { Agent as HttpAgent, ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { LookupFunction, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -19,14 +19,16 @@ interface GroupedOptions extends RequestOptions {
 
 export interface OpenedRequest {
   readonly request: ClientRequest;
-  readonly group: Group;
+  readonly connections: Connections;
   /** See `TlsAgent.takeDialing`. */
   readonly dialing: Socket | null;
 }
 
 /** The connections to one endpoint. */
 export class Connections {
-  readonly order = new AddressOrder();
+  private readonly order = new AddressOrder();
+  /** Whether the latest new connection was refused or closed at once, as at a node's limit. */
+  private isRefusing = false;
   private readonly agent: HttpAgent;
   private readonly address: Readonly<Record<'authority' | 'host' | 'port' | 'prefix', string>>;
   /** The open requests of the group `renewals`. The agent's own list lacks the TLS connections that are still being opened. */
@@ -63,7 +65,24 @@ export class Connections {
       const forget = (): boolean => this.renewalRequests.delete(request);
       this.renewalRequests.add(request.once('error', forget).once('close', forget));
     }
-    return { request, group, dialing: isTls ? agent.takeDialing() : null };
+    return { request, connections: this, dialing: isTls ? agent.takeDialing() : null };
+  }
+
+  recordResponse(request: ClientRequest, { socket, statusCode = 0 }: IncomingMessage): void {
+    if (!request.reusedSocket || statusCode === 401) {
+      this.order.recordResponse(socket.remoteAddress, statusCode);
+      // `closeIdle` would spare this connection, although it may lead to a node with a wrong clock.
+      request.shouldKeepAlive &&= statusCode !== 401 || !this.renewalRequests.has(request);
+      this.isRefusing = !request.shouldKeepAlive;
+    }
+  }
+
+  /** After a proxy has failed over, its other connections are dead too, and each would cost an attempt. One at its limit refuses only new ones. */
+  recordFailure(request: ClientRequest, error: Error): void {
+    this.isRefusing = !request.reusedSocket && error.name !== 'TimeoutError';
+    if (!this.isRefusing) {
+      this.closeIdle();
+    }
   }
 
   /** The idle connections beyond one for a probe and one for a renewal. */
@@ -87,18 +106,14 @@ export class Connections {
 
   /**
    * The first grant or renewal opens a connection for renewals. While that one is in use, a renewal prefers any idle connection to a
-   * new one, which a load balancer may give to a failed node.
+   * new one, which a load balancer may give to a failed node. So do all requests while new connections are refused.
    */
   private groupFor(purpose: ScopedRequest['purpose']): Group {
-    if (purpose === undefined) {
-      return 'shared';
-    }
-    const hasIdle = this.idle('renewals').length > 0;
     const isInUse = this.renewalRequests.size > 0;
-    if (purpose === 'grant') {
-      return hasIdle || isInUse ? 'shared' : 'renewals';
-    }
-    return !hasIdle && isInUse && this.idle('shared').length > 0 ? 'shared' : 'renewals';
+    const isShared = purpose === undefined || (purpose === 'grant' && (isInUse || this.idle('renewals').length > 0));
+    const [own, other]: readonly [Group, Group] = isShared ? ['shared', 'renewals'] : ['renewals', 'shared'];
+    const mayBorrow = this.isRefusing || (!isShared && isInUse);
+    return mayBorrow && this.idle(own).length === 0 && this.idle(other).length > 0 ? other : own;
   }
 
   /** Oldest first. */

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { nameResolver } from '../../../../src/dns/name-resolver.js';
+import { Prefetcher } from '../../../../src/dns/prefetcher.js';
 import { onAbort } from '../lifetime/signals.js';
 import { Connections } from './connections.js';
 import type { OpenedRequest } from './connections.js';
@@ -22,36 +23,39 @@ export class NodeTransport implements ScopedTransport {
   private readonly endpoints = new Map<URL, Connections>();
   /** For each request whose response has not begun, the function that abandons it. */
   private readonly pending = new Set<(error: Error) => void>();
-  private stopPrefetch: (() => void) | undefined;
+  private readonly prefetcher: Prefetcher;
 
   constructor(
     private readonly tls: TlsOptions = {},
     private readonly options: ConnectionOptions = {},
-  ) {}
+  ) {
+    this.prefetcher = new Prefetcher(nameResolver, options.hostNames ?? []);
+  }
 
   send(sent: ScopedRequest): Promise<HttpAnswer> {
     const { base, body, signal } = sent;
     const whole = typeof body === 'string' ? body : body?.whole;
     return new Promise((resolve, reject) => {
-      const { request, group, dialing } = this.open(sent, whole);
+      const { request, dialing, connections } = this.open(sent, whole);
       request.on('response', (response) => {
         this.pending.delete(abandon);
         patience.renew();
-        if (!request.reusedSocket || response.statusCode === 401) {
-          this.endpoints.get(base)?.order.recordResponse(response.socket.remoteAddress, response.statusCode ?? 0);
-          this.stopPrefetch ??= nameResolver.prefetch(this.options.hostNames ?? []);
+        connections.recordResponse(request, response);
+        // A program that takes a lock, lease or watch is no short one.
+        const isLasting = sent.purpose !== undefined || sent.wholeMs === null;
+        if (isLasting || !request.reusedSocket) {
+          this.prefetcher.start(isLasting || nameResolver.isHealthy(base.hostname) ? 'now' : 'soon');
         }
-        // `closeIdle` would spare this connection, although it may lead to a node with a wrong clock.
-        request.shouldKeepAlive &&= group === 'shared' || response.statusCode !== 401;
         resolve(new NodeAnswer(response, patience));
       });
       const fail = (error: Error): void => {
         patience.stop();
         if (signal?.aborted !== true || error.name === 'TimeoutError') {
-          // After a proxy has failed over, its other connections are dead too, and each would cost an attempt.
-          this.endpoints.get(base)?.closeIdle();
+          connections.recordFailure(request, error);
         }
-        reject(isConnected || error instanceof NotSentError ? error : connectionError(error, base));
+        // A timeout may have been spent on the lookup, and a refusal may come from an outdated address.
+        const dnsProblem = nameResolver.problemOf(base.hostname);
+        reject(isConnected || error instanceof NotSentError ? error : new NotSentError(error, false, dnsProblem));
       };
       const abandon = (error: Error): void => {
         if (this.pending.delete(abandon) && isConnected && resetConnection(request.socket)) {
@@ -99,7 +103,7 @@ export class NodeTransport implements ScopedTransport {
   }
 
   close(): void {
-    this.stopPrefetch?.();
+    this.prefetcher.stop();
     for (const abandon of this.pending) {
       // What Node reports for a connection that closes before the response.
       abandon(Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' }));
@@ -128,11 +132,6 @@ export class NodeTransport implements ScopedTransport {
     const others = [...this.endpoints].filter(([other]) => other !== base);
     others.flatMap(([, { surplus }]) => surplus)[0]?.destroy();
   }
-}
-
-/** A timeout may have been spent on the lookup, and a refusal may come from an outdated address. */
-function connectionError(cause: Error, { hostname }: URL): NotSentError {
-  return new NotSentError(cause, false, nameResolver.problemOf(hostname));
 }
 
 /** Calls `listener` before the first byte can leave. With TLS, that is after the node's certificate was verified. */

@@ -182,6 +182,27 @@ describe.each(['http', 'https'])('over %s', (scheme) => {
     expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(true);
   });
 
+  describe.each([
+    [
+      'responds with 503',
+      (socket: Socket) => socket.end(emptyResponse.replace('200 OK', '503 Full\r\nConnection: close')),
+    ],
+    ['closes them', (socket: Socket) => socket.destroy()],
+  ])('at a limit of connections, where the server %s', (_how, refuse) => {
+    it.each([
+      ['grant', undefined],
+      ['renewal', undefined],
+      [undefined, 'grant'],
+    ] as const)('the retry of a request for %s takes the idle connection of %s', async (purpose, other) => {
+      await listen(scheme);
+      const { socket } = await exchange({ purpose: other });
+      const refused = await deliver({ purpose });
+      refuse(refused.socket);
+      await refused.response.then((response) => response.text()).catch(() => undefined);
+      expect((await exchange({ purpose })).socket === socket).toBe(true);
+    });
+  });
+
   it('renewals leave a connection on which their token was refused', async () => {
     await listen(scheme);
     const { socket } = await exchange({ purpose: 'renewal' }, emptyResponse.replace('200', '401'));

@@ -53,7 +53,8 @@ function connect(...hosts: string[]) {
   client = new RaftdbClient({ endpoints: hosts.map((host) => `${host}:${port}`), runtime });
 }
 
-const responder = async () => (await client.request<{ address: string }>('GET', '/status')).address;
+const responder = async (timeoutMs?: number) =>
+  (await client.request<{ address: string }>('GET', '/status', { timeoutMs })).address;
 
 it('a burst of calls shares one lookup, and succeeds although that hangs', async () => {
   await serve('127.0.0.1');
@@ -61,7 +62,7 @@ it('a burst of calls shares one lookup, and succeeds although that hangs', async
   connect('burst.test');
   await responder();
   [names, lookups] = [{}, []];
-  expect(await Promise.all(Array.from({ length: 20 }, responder))).toEqual(Array(20).fill('127.0.0.1'));
+  expect(await Promise.all(Array.from({ length: 20 }, () => responder()))).toEqual(Array(20).fill('127.0.0.1'));
   expect(lookups).toEqual(['burst.test']);
 });
 
@@ -74,6 +75,34 @@ it('the client reaches a node that it has never used when its own fails together
   names = {};
   own.close();
   expect(await responder()).toBe('127.0.0.2');
+});
+
+it('the client keeps its addresses while the system reports a dead name server as a missing name', async () => {
+  await serve('127.0.0.1');
+  names = { 'red-hat.test': ['127.0.0.1'] };
+  connect('red-hat.test');
+  await responder();
+  names = { 'red-hat.test': 'ENOTFOUND' };
+  const query = jest.spyOn(dns.promises.Resolver.prototype, 'resolve').mockRejectedValue({ code: 'ECONNREFUSED' });
+  expect(await responder()).toBe('127.0.0.1');
+  query.mockRejectedValue({ code: 'ENOTFOUND' });
+  await until(() =>
+    responder(500).then(
+      () => false,
+      (error: unknown) => String(error).includes('DNS has no address'),
+    ),
+  );
+});
+
+it('the client repeats a failed lookup of another endpoint', async () => {
+  await serve('127.0.0.1');
+  names = { 'first.test': ['127.0.0.1'], 'second.test': 'EAI_AGAIN' };
+  connect('first.test', 'second.test');
+  await responder();
+  await until(() => lookups.includes('second.test'));
+  [names, lookups] = [{ 'second.test': ['127.0.0.2'] }, []];
+  await until(() => lookups.length > 0);
+  expect(lookups).toEqual(['second.test']);
 });
 
 it('the client leaves a frozen node for another address of the same name, and stays there', async () => {

@@ -4,7 +4,6 @@ import { hasCode, RaftdbClient, RaftdbError } from 'raftdb-client';
 import type { HeldLock } from 'raftdb-client';
 import type { ApplicationArgument } from '../cluster/applications.js';
 import { nowMs } from '../holders/settings.js';
-import { lookedUp } from './looked-up.js';
 import { applicationPrefix, counterKey } from './protocol.js';
 import type { Activity, Step } from './protocol.js';
 
@@ -25,11 +24,8 @@ process.once('disconnect', () => process.exit());
 process.once('message', () => {
   stopping.abort();
 });
-const addressesKnown = lookedUp(endpoints.map((each) => new URL(`https://${each}`).hostname));
 // A watch resumes by itself after any fault, so its error ends the process.
 void watch();
-// Faults begin once the steps work. Until the client has looked up its other endpoints, it cannot fail over without DNS.
-await addressesKnown;
 await Promise.all([
   repeat('put', () => client.put(valueKey, `at ${nowMs()}`)),
   repeat('get', () => client.get(valueKey, { level: 'consistent' })),

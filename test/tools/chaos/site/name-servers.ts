@@ -44,7 +44,8 @@ export class NameServers {
     // The port is fixed, so concurrent runs need different addresses.
     const subnet = `127.${randomInt(100, 255)}.${randomInt(256)}`;
     await writeFile(join(folder, 'resolv.conf'), `nameserver ${subnet}.1\nnameserver ${subnet}.2\nsearch .\n`);
-    await writeFile(join(folder, 'nsswitch.conf'), 'hosts: files dns\n');
+    // With another source after DNS, as on Red Hat, the system reports a failed name server as a name that does not exist.
+    await writeFile(join(folder, 'nsswitch.conf'), 'hosts: dns files\n');
     try {
       await servers.listen(`${subnet}.1`);
       await servers.listen(`${subnet}.2`);
