@@ -1,3 +1,4 @@
+import { assert } from '../../../../src/lib/assert.js';
 import { parseUrl } from '../../../../src/lib/url.js';
 import { RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
@@ -77,9 +78,7 @@ export class Endpoints {
 
   private at(place: number): URL {
     const url = this.urls[place % this.urls.length];
-    if (url === undefined) {
-      throw new Error('there is always an endpoint');
-    }
+    assert(url !== undefined, 'there is always an endpoint');
     return url;
   }
 }

@@ -22,8 +22,10 @@ export interface Rules {
   readonly isIdempotent?: true;
   /** Its caller has an alternative, so a refusal ends the call instead of being retried. */
   readonly isOptional?: true;
-  /** Its caller cancels it after a failure, so that no earlier attempt keeps the lock. */
-  readonly isCanceledOnFailure?: true;
+  /** A lease depends on it. It gets a copy whenever it is overdue, avoids new connections, and ends with any refusal. */
+  readonly isVital?: true;
+  /** Its expiry must name the current members or leader, which only a rejection tells. */
+  readonly needsFreshExpiry?: true;
   /** `onAttempt` is not called for it. */
   readonly isUnreported?: true;
   /** The program cannot raise its timeout, so the time in a queue that keeps moving does not count. */
@@ -43,7 +45,7 @@ const table = {
   /** A write without an idempotency key, whose copy would take effect too. */
   command: { lane: 'calls', ifLost: 'wait' },
   /** A change of the members or the leader. Nodes keep no idempotency record of it. */
-  clusterChange: { lane: 'calls', ifLost: 'wait' },
+  clusterChange: { lane: 'calls', ifLost: 'wait', needsFreshExpiry: true },
   /** An attempt of a long write that only asks for the log time. */
   timeRequest: { lane: 'calls', ifLost: 'race', isRead: true },
 
@@ -58,15 +60,15 @@ const table = {
 
   lease: { lane: 'calls', ifLost: 'race', purpose: 'grant' },
   /** A request for a lock that does not wait. */
-  lock: { lane: 'locks', ifLost: 'race', purpose: 'grant', isCanceledOnFailure: true, waitsWhenQueued: true },
+  lock: { lane: 'locks', ifLost: 'race', purpose: 'grant', waitsWhenQueued: true },
   /** A copy would take a second waiter's slot for as long as the wait lasts. */
-  lockWait: { lane: 'streams', ifLost: 'replace', isCanceledOnFailure: true },
+  lockWait: { lane: 'streams', ifLost: 'replace' },
   /** Reads the holder of a lock, to find out whether a silent wait should have ended. */
   holderCheck: { lane: 'locks', ifLost: 'race', isUnreported: true, waitsWhenQueued: true },
   /** A keepalive that a caller awaits, or the read that confirms the holder after it. */
   keepAlive: { lane: 'renewals', ifLost: 'race', purpose: 'renewal', isIdempotent: true },
   /** The same in the background. `Requester.runRenewal` holds its place in the lane `renewals`. */
-  renewal: { lane: 'streams', ifLost: 'race', purpose: 'renewal', isIdempotent: true },
+  renewal: { lane: 'streams', ifLost: 'race', purpose: 'renewal', isIdempotent: true, isVital: true },
   release: { lane: 'releases', ifLost: 'race', waitsWhenQueued: true },
   /** A shutdown has only a few seconds, which one silent node must not use up. */
   shutdownRelease: { lane: 'releases', ifLost: 'race', waitsWhenQueued: true, attemptMs: 1500 },

@@ -1,13 +1,23 @@
 import { RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
-import { isWrite } from './call.js';
+import { isWrite, routeOf } from './call.js';
 import type { Call } from './call.js';
 import { rulesOf } from './kinds.js';
 import { isTimeout } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
-/** Refusals that hold for every attempt with the same idempotency key: had one taken effect, the node would have returned its result. */
-const decisiveCodes: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK_LOST', 'LEASE_NOT_FOUND'];
+/**
+ * The refusals on which programs branch, each with the routes at which it is final. It is final if the nodes remember it under the
+ * idempotency key, or if it can never cease to hold. An attempt that had taken effect before would have left its result instead.
+ */
+const finalRoutes: Readonly<Partial<Record<ErrorCode, readonly string[]>>> = {
+  CONDITION_FAILED: ['key'],
+  // At `/lock`, an earlier attempt may have acquired or released the lock.
+  LOCK_LOST: ['key', 'txn'],
+  // Another attempt of a transaction may take a branch without that lease.
+  LEASE_NOT_FOUND: ['key'],
+  LOCKED: [],
+};
 
 /** The error of a call that has given up, from the verdicts of all its attempts. */
 export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError {
@@ -22,46 +32,38 @@ export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError
   // The last attempt may have had no time left. What a node has said tells more, and so does what the network said.
   const telling = errors.findLast(({ status }) => status !== null) ?? errors.findLast((error) => !isTimeout(error));
   const error = last.next === 'stop' ? last.error : (telling ?? last.error);
-  if (error.code === 'LOCKED' && rulesOf(call).isCanceledOnFailure !== true && mayHaveHappened(verdicts)) {
-    return asUncertain(error, 'An earlier attempt got no response, and may still acquire it.');
-  }
   return isConclusive(call, last) ? error : unlessUncertain(error, verdicts);
 }
 
 /** Whether a refusal is the result of the call, whatever becomes of its other attempts. */
 export function isConclusive(call: Call, { error, happened, next }: Verdict): boolean {
-  // Another cluster, which names itself, knows nothing of the other attempts.
-  const isRemembered =
-    call.idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
-  return next === 'stop' && (isRemembered || happened === 'yes' || !isWrite(call) || call.kind === 'renewal');
+  const isFinal = call.idempotencyKey !== undefined && finalRoutesOf(error)?.includes(routeOf(call.path)) === true;
+  return next === 'stop' && (isFinal || happened === 'yes' || !isWrite(call) || rulesOf(call).isVital === true);
+}
+
+/** Another cluster, which names itself, knows nothing of the other attempts. */
+function finalRoutesOf({ code, details }: RaftdbError): readonly string[] | undefined {
+  return 'clusterId' in details ? undefined : finalRoutes[code];
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */
-export function unlessUncertain(error: RaftdbError, verdicts: readonly Pick<Verdict, 'happened'>[]): RaftdbError {
-  if (error.mayHaveHappened || !mayHaveHappened(verdicts)) {
+export function unlessUncertain(
+  error: RaftdbError,
+  verdicts: readonly Pick<Verdict, 'happened'>[],
+  keepsCode = finalRoutesOf(error) !== undefined,
+): RaftdbError {
+  if (error.mayHaveHappened || verdicts.every(({ happened }) => happened === 'no')) {
     return error;
   }
-  return new RaftdbError(
-    `The write may have happened: an earlier attempt got no definite response. The last attempt failed: ${error.message}`,
-    { code: 'OUTCOME_UNKNOWN', status: error.status, mayHaveHappened: true, cause: error },
-  );
+  const { message, code, status, requestId, details } = error;
+  const facts = keepsCode ? { code, requestId, details } : ({ code: 'OUTCOME_UNKNOWN' } as const);
+  const text = keepsCode
+    ? `${message} An attempt got no definite response, so the write may have happened.`
+    : `The write may have happened: an earlier attempt got no definite response. The last attempt failed: ${message}`;
+  return new RaftdbError(text, { ...facts, status, mayHaveHappened: true, cause: error });
 }
 
 /** What a call rejects with after its signal has aborted: the reason, unless that would claim that nothing was changed. */
 export function abortOutcomeOf(reason: unknown, verdicts: readonly Pick<Verdict, 'happened'>[]): unknown {
-  if (!(reason instanceof RaftdbError) || reason.mayHaveHappened || !mayHaveHappened(verdicts)) {
-    return reason;
-  }
-  return asUncertain(reason, 'The write was in progress and may have happened.');
-}
-
-/** Keeps the code, on which programs branch. */
-function asUncertain(error: RaftdbError, explanation: string): RaftdbError {
-  const { message, code, status, requestId, details } = error;
-  const facts = { code, status, requestId, details, mayHaveHappened: true, cause: error };
-  return new RaftdbError(`${message} ${explanation}`, facts);
-}
-
-function mayHaveHappened(verdicts: readonly Pick<Verdict, 'happened'>[]): boolean {
-  return verdicts.some(({ happened }) => happened !== 'no');
+  return reason instanceof RaftdbError ? unlessUncertain(reason, verdicts, true) : reason;
 }

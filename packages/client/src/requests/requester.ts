@@ -19,21 +19,19 @@ import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import { Failover } from './failover/failover.js';
-import type { ProbeOptions } from './failover/prober.js';
+import type { SearchOptions } from './failover/node-search.js';
 import { rulesOf } from './kinds.js';
 import { NamedPools, ticketRequestsMax, waitersPerLockMax } from './named-pools.js';
 import { WriteOrder } from './ordering/write-order.js';
+import type { ClientLimits } from './ordering/write-order.js';
 import { laneSizes, Pool } from './pool.js';
 import type { Lane } from './pool.js';
 import { ResponseStream } from './response-stream.js';
 import { isFromNode, limitOf } from './verdict.js';
 
-export interface RequesterOptions extends SenderOptions, ProbeOptions, Pick<LoopContext, 'endpoints' | 'onAttempt'> {
-  readonly timeoutMs: number;
-  readonly hasOwnTimeout: boolean;
+export interface RequesterOptions extends SenderOptions, SearchOptions, ClientLimits, Pick<LoopContext, 'onAttempt'> {
   /** Whether a silent node may be left before `attemptMs`. */
   readonly failsOverEarly: boolean;
-  readonly waitWhenLimited: boolean;
   readonly batching: boolean;
   readonly ordering: boolean;
 }
@@ -54,7 +52,6 @@ export type RenewalLimits = Partial<Pick<Call, 'kind' | 'signal' | 'timeoutMs' |
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
 
-const asText: Parser = (text) => text;
 const asJson: Parser = (text): unknown => JSON.parse(text);
 
 /**
@@ -67,6 +64,10 @@ const asJson: Parser = (text): unknown => JSON.parse(text);
  * Its methods reject with a `RaftdbError`, or with the reason of the call's signal.
  */
 export class Requester {
+  /** The default timeout of a call, in milliseconds. */
+  readonly timeoutMs: number;
+  readonly waitWhenLimited: boolean;
+  readonly format: JsonFormat;
   private readonly scope: Scope;
   private readonly pools = new Map<Lane, Pool>();
   private readonly loopContext: LoopContext;
@@ -86,6 +87,7 @@ export class Requester {
     readonly lifecycle: Lifecycle,
     private readonly options: RequesterOptions,
   ) {
+    ({ timeoutMs: this.timeoutMs, waitWhenLimited: this.waitWhenLimited, json: this.format } = options);
     this.scope = lifecycle.requests;
     this.lockWaits = new NamedPools(lifecycle.work, waitersPerLockMax);
     this.ticketRequests = new NamedPools(lifecycle.work, ticketRequestsMax);
@@ -104,13 +106,9 @@ export class Requester {
       onAttempt: options.onAttempt,
     };
     const channel: Channel = {
+      ...options,
       scope: this.scope,
       obstacle: () => this.obstacle,
-      format: options.json,
-      timeoutMs: options.timeoutMs,
-      hasOwnTimeout: options.hasOwnTimeout,
-      attemptMs: options.attemptMs,
-      waitWhenLimited: options.waitWhenLimited,
       perform: (call, parser) => this.perform(call, parser),
       newIdempotencyKey: () => this.newIdempotencyKey(),
     };
@@ -119,19 +117,6 @@ export class Requester {
     this.scope.own(() => {
       options.transport.close();
     });
-  }
-
-  /** The default timeout of a call, in milliseconds. */
-  get timeoutMs(): number {
-    return this.options.timeoutMs;
-  }
-
-  get waitWhenLimited(): boolean {
-    return this.options.waitWhenLimited;
-  }
-
-  get format(): JsonFormat {
-    return this.options.json;
   }
 
   /** Whether a node has ever responded, which shows that the addresses are right. */
@@ -155,7 +140,7 @@ export class Requester {
   }
 
   text(call: Call): Promise<string> {
-    return this.parsed(call, asText);
+    return this.parsed(call, (text) => text);
   }
 
   parsed<Body>(call: Call, parser: Parser): Promise<Body> {

@@ -51,8 +51,8 @@ const transientCodes: readonly ErrorCode[] = [
 ];
 
 /** Codes that occur only while connecting: of the system, of `fetch` in Node, and of certificate verification. */
-const connectCodes =
-  /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|ERR_TLS_CERT_ALTNAME_INVALID)$|^CERT_|^UNABLE_TO_|SELF_SIGNED_CERT/;
+const connectCodes = /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
+const certificateCodes = /^ERR_TLS_CERT_ALTNAME_INVALID$|^CERT_|^UNABLE_TO_|SELF_SIGNED_CERT/;
 
 /** Members of a problem that have their own place in a `RaftdbError`, or say nothing more. */
 const describedMembers = ['type', 'title', 'status', 'detail', 'code', 'requestId'];
@@ -131,9 +131,12 @@ function describeNetwork({ thrown, isAborted }: Extract<Failure, { kind: 'networ
   if (isUnsent && (thrown as NotSentError).isInvalid) {
     return [`The request was not sent: ${reason}`, { code: 'INVALID_PARAMETER', status: null, cause }, 'no'];
   }
-  const isRefused = !isAborted && connectCodes.test(codeOf(cause));
   const facts = { code: 'UNREACHABLE', status: null, cause } as const;
-  return [`${origin} is unreachable: ${reason}${dnsNote(thrown)}`, facts, isUnsent || isRefused ? 'no' : 'unknown'];
+  if (!isAborted && certificateCodes.test(codeOf(cause))) {
+    return [`The certificate of ${origin} is not trusted: ${reason}`, facts, 'no'];
+  }
+  const isRefused = isUnsent || (!isAborted && connectCodes.test(codeOf(cause)));
+  return [`${origin} is unreachable: ${reason}${dnsNote(thrown)}`, facts, isRefused ? 'no' : 'unknown'];
 }
 
 /** The message of `fetch` names no cause. */

@@ -30,7 +30,7 @@ export class FetchTransport implements Transport {
         redirect: 'manual',
       });
       patience.renew();
-      return answerOf(response, { scope, patience });
+      return answerOf(response, scope, patience);
     } catch (error) {
       scope.end(error);
       throw error;
@@ -44,14 +44,9 @@ export class FetchTransport implements Transport {
   }
 }
 
-interface Ending {
-  readonly scope: Scope;
-  readonly patience: Patience;
-}
-
-function answerOf(response: Response, ending: Ending): HttpAnswer {
+function answerOf(response: Response, scope: Scope, patience: Patience): HttpAnswer {
   const texts = (): AsyncGenerator<string, void> =>
-    piecesOf(response.body?.pipeThrough(new TextDecoderStream()), ending);
+    piecesOf(response.body?.pipeThrough(new TextDecoderStream()), scope, patience);
   return {
     // Browsers hide what a redirect says.
     status: response.type === 'opaqueredirect' ? 307 : response.status,
@@ -64,14 +59,15 @@ function answerOf(response: Response, ending: Ending): HttpAnswer {
       return text;
     },
     lines: (onData) => linesOf(texts(), onData),
-    bytes: () => piecesOf(response.body ?? undefined, ending),
+    bytes: () => piecesOf(response.body ?? undefined, scope, patience),
   };
 }
 
 /** Not every browser can iterate over the body of an answer. */
 async function* piecesOf<Piece>(
   body: ReadableStream<Piece> | undefined,
-  { scope, patience }: Ending,
+  scope: Scope,
+  patience: Patience,
 ): AsyncGenerator<Piece, void> {
   const reader = body?.getReader();
   try {

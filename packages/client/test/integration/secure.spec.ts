@@ -107,6 +107,12 @@ it.each<[string, Partial<ClientOptions>, string]>([
   await client.close();
 });
 
+it('does not call a node with an untrusted certificate unreachable', async () => {
+  const client = new RaftdbClient({ endpoints: node.url, ...oneAttempt });
+  await expect(client.get('a')).rejects.toThrow(`The certificate of ${node.url} is not trusted: `);
+  await client.close();
+});
+
 it.each([
   ['ENOTFOUND', false],
   ['ECONNRESET', true],

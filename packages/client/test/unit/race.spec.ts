@@ -91,6 +91,11 @@ describe('a slow call', () => {
     expect(await outcomeAfter(1100, client.put('k', 1))).toEqual(written);
   });
 
+  it('does not win with the refusal of one branch of a transaction', async () => {
+    const { client } = clientWith([refused(700, 404, 'LEASE_NOT_FOUND'), slowly(400, { ...written, results: [] })]);
+    expect(await outcomeAfter(1100, client.txn({ then: [] }))).toMatchObject(written);
+  });
+
   it.each([15_000, 3000])('wins while its refused copy backs off, with a timeout of %d ms', async (timeoutMs) => {
     const overloaded = () => Response.json({ code: 'OVERLOADED' }, { status: 503, headers: { 'retry-after': '5' } });
     const { client } = clientWith([slowly(2000), overloaded], { timeoutMs });

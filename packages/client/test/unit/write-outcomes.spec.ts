@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { exactJson, RaftdbError, rawJson } from '../../src/index.js';
+import type { RaftdbClient } from '../../src/index.js';
 import { outcomeAfter, problem, scriptedClient, silence, useVirtualTime } from '../support/scripted-client.js';
 
 const grant = { name: 'l', fence: 1, lease: '1', ttlMs: 3000, waitedMs: 0 };
@@ -48,6 +49,33 @@ it.each([
   const { client } = scriptedClient(() => new Response('proxy', { status }));
   expect(await outcomeAfter(20_000, client.put('a', 1))).toMatchObject({ status, mayHaveHappened });
 });
+
+const calls = {
+  put: (client: RaftdbClient) => client.put('a', 1),
+  txn: (client: RaftdbClient) => client.txn({ then: [] }),
+  lease: (client: RaftdbClient) => client.lease('1h'),
+  lock: (client: RaftdbClient) => client.lock('l', { waitMs: 0 }, () => undefined),
+  release: (client: RaftdbClient) => client.request('DELETE', '/lock/l?fence=1'),
+};
+
+it.each([
+  ['put', 'CONDITION_FAILED', false, 'the nodes remember it'],
+  ['put', 'LOCK_LOST', false, 'a fence never returns'],
+  ['txn', 'LOCK_LOST', false, 'a fence holds for all branches'],
+  ['put', 'LEASE_NOT_FOUND', false, 'a lease never returns'],
+  ['txn', 'LEASE_NOT_FOUND', true, 'another branch may need no lease'],
+  ['lease', 'LEASE_NOT_FOUND', true, 'it was granted and has expired'],
+  ['lock', 'LOCKED', true, 'the lock may become free'],
+  ['lock', 'LOCK_LOST', true, 'it was granted and has expired'],
+  ['release', 'LOCK_LOST', true, 'a full store does not remember a release'],
+] as const)(
+  'after an unknown outcome, a %s keeps the code %s, with mayHaveHappened %s: %s',
+  async (...[name, code, mayHaveHappened]) => {
+    const { client } = scriptedClient((_request, number) => (number === 1 ? gatewayTimeout() : problem(412, code)));
+    expect(await outcomeAfter(1000, calls[name](client))).toMatchObject({ code, mayHaveHappened });
+    expect(await outcomeAfter(1000, calls[name](client))).toMatchObject({ code, mayHaveHappened: false });
+  },
+);
 
 it("does not take another cluster's refusal for the outcome of an earlier attempt", async () => {
   const { client } = scriptedClient((_request, number) =>

@@ -4,6 +4,7 @@ import { retentionMarginMs } from '../../../../../src/api/retries.js';
 import type { Call } from '../call.js';
 import { defaultRetentionMs } from '../deadline.js';
 import type { Deadline } from '../deadline.js';
+import { rulesOf } from '../kinds.js';
 import type { Verdict } from '../verdict.js';
 
 /** An expiry lies this far behind the end of its call, in case the leader's clock runs faster than this one. */
@@ -57,7 +58,6 @@ export class Expiry {
   private text = unknownExpiry;
   /** From the rejection of the previous attempt. It counts however long that attempt took. */
   private offered: Sample | null = null;
-  /** Null for a change of the cluster: its expiry must name the current members or leader, which only a rejection tells. */
   private readonly clock: LogClock | null;
 
   constructor(
@@ -65,7 +65,7 @@ export class Expiry {
     clock: LogClock,
     private readonly deadline: Deadline,
   ) {
-    this.clock = call.kind === 'clusterChange' ? null : clock;
+    this.clock = rulesOf(call).needsFreshExpiry === true ? null : clock;
   }
 
   /** The header for an attempt that starts now. */

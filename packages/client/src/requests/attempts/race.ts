@@ -81,8 +81,8 @@ export class Race {
   /** Aborts the open attempts. Those of a renewal run on, because an overloaded node takes seconds to replace a connection. */
   end(): void {
     for (const loser of [this.current, this.stalled]) {
-      if (loser?.attempt.call.kind !== 'renewal') {
-        loser?.signal.end();
+      if (loser !== null && rulesOf(loser.attempt.call).isVital !== true) {
+        loser.signal.end();
       }
     }
     this.current = null;
@@ -125,7 +125,7 @@ export class Race {
     }
     // The older attempt stays, because it finishes first if both are only slow.
     const staysOpen = rulesOf(call).ifLost === 'race' && this.stalled === null && !mayBeUploading;
-    if (!staysOpen || !isGuess || call.kind === 'renewal') {
+    if (!staysOpen || !isGuess || rulesOf(call).isVital === true) {
       this.stall(tracked, staysOpen);
       return;
     }
@@ -160,16 +160,17 @@ export class Race {
       return finding === 'moved' || call.isResponseDue(finding === 'likelyLost');
     }
     // Copies without a sign of a failure would double the load of a slow cluster. A lease is worth one.
-    const needsNoSign =
-      call.kind === 'renewal' ? this.stalled === null : silentAttempts > 0 || rulesOf(call).isUrgent === true;
+    const { isVital = false, isUrgent = false } = rulesOf(call);
+    const needsNoSign = isVital ? this.stalled === null : silentAttempts > 0 || isUrgent;
     return deadline.allows(0) && (finding !== 'possiblyLost' || needsNoSign);
   }
 }
 
-/** A 401 may be due to the clock of that node, or to a token that has expired meanwhile. */
+/** A 401 may be due to the clock of that node, or to a token that has expired meanwhile. After `LOCKED`, the caller waits or cancels. */
 function mayWin(failed: Failed): boolean {
-  const { call } = failed.attempt;
-  return call.kind !== 'timeRequest' && failed.error.status !== 401 && isConclusive(call, failed);
+  const { attempt, error } = failed;
+  const isDecisive = error.code === 'LOCKED' || isConclusive(attempt.call, failed);
+  return attempt.call.kind !== 'timeRequest' && error.status !== 401 && isDecisive;
 }
 
 /** Nodes keep idempotency records by token, and only until the expiry. If either differed, both attempts could take effect. */

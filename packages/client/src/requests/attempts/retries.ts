@@ -162,7 +162,7 @@ export class Retries {
 
   private nextEndpoint(): URL {
     const { endpoints } = this.context;
-    return this.detour ?? (this.call.kind === 'renewal' ? endpoints.forRenewals : endpoints.current);
+    return this.detour ?? (rulesOf(this.call).isVital === true ? endpoints.forRenewals : endpoints.current);
   }
 
   private isFinal({ error, next }: Verdict): boolean {
@@ -190,7 +190,7 @@ export class Retries {
     const limit = limitOf(error);
     // What other attempts have left of the call's time can be too short for any node.
     const wasFair = number === 1 || this.deadline.wasFair(sentMs) || !isTimeout(error);
-    if (error.code === 'OVERLOADED' && this.call.kind !== 'renewal') {
+    if (error.code === 'OVERLOADED' && rulesOf(this.call).isVital !== true) {
       endpoints.leaveOverloaded(endpoint);
     } else if (limit === null && wasFair) {
       endpoints.leave(endpoint);

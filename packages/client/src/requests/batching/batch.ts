@@ -219,7 +219,7 @@ export class Batch {
 
   private parse(text: string): unknown {
     const { channel, level } = this.options;
-    const results = resultsIn(level === null ? JSON.parse(text) : parseWithBytes(text, channel.format));
+    const results = resultsIn(level === null ? JSON.parse(text) : parseWithBytes(text, channel.json));
     if (results?.length !== this.calls.length) {
       throw new Error('it has no result for each operation');
     }

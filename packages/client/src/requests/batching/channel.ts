@@ -2,16 +2,12 @@ import type { JsonFormat } from '../../json-format.js';
 import type { Parser, Success } from '../attempts/attempt.js';
 import type { Call } from '../call.js';
 import type { WaitingClient } from '../ordering/wait-limit.js';
-import type { Outlet } from '../ordering/write-order.js';
+import type { ClientLimits, Outlet } from '../ordering/write-order.js';
 
 /** What batching needs of the requester. */
-export interface Channel extends WaitingClient {
-  readonly format: JsonFormat;
-  /** The default of a call. */
-  readonly timeoutMs: number;
-  readonly hasOwnTimeout: boolean;
+export interface Channel extends ClientLimits, WaitingClient {
+  readonly json: JsonFormat;
   readonly attemptMs: number;
-  readonly waitWhenLimited: boolean;
   /** Sends a call as a request of its own, with retries. */
   perform(call: Call, parser: Parser): Promise<Success>;
   newIdempotencyKey(): string;

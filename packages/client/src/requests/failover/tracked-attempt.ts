@@ -4,6 +4,7 @@ import type { Cancel, Runtime } from '../../runtime.js';
 import type { Attempt } from '../attempts/attempt.js';
 import { bodyBytesOf, isWrite } from '../call.js';
 import type { Call } from '../call.js';
+import { rulesOf } from '../kinds.js';
 import type { Ending, Failover, Pending } from './failover.js';
 
 /** An attempt whose silence `Failover` notices, and which can be aborted apart from its call. */
@@ -63,5 +64,5 @@ function timingOf(call: Call): Pending['timing'] {
   if (call.isResponseDue !== undefined) {
     return 'wait';
   }
-  return isWrite(call) ? (call.kind === 'renewal' ? 'renewal' : 'write') : 'read';
+  return isWrite(call) ? (rulesOf(call).isVital === true ? 'renewal' : 'write') : 'read';
 }

@@ -15,7 +15,8 @@ export interface Outlet {
   sendBehind?(call: Call, parser: Parser, previous: Promise<unknown>): Promise<unknown> | null;
 }
 
-interface ClientLimits extends WaitingClient {
+export interface ClientLimits {
+  /** The default of a call. */
   readonly timeoutMs: number;
   /** Whether the program has chosen `timeoutMs`. */
   readonly hasOwnTimeout: boolean;
@@ -48,7 +49,7 @@ export class WriteOrder {
   private movedMs = -Infinity;
 
   constructor(
-    private readonly client: ClientLimits,
+    private readonly client: ClientLimits & WaitingClient,
     private readonly outlet: Outlet,
   ) {}
 
