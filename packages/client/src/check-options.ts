@@ -32,6 +32,7 @@ const checks = {
   cron: text,
   deadlineMs: positive,
   delimiter: [(value) => isText(value) && value !== '', "a non-empty string, such as '/'"],
+  disabled: yesOrNo,
   dryRun: yesOrNo,
   endpoints: texts,
   force: yesOrNo,
@@ -41,6 +42,7 @@ const checks = {
   ifMissing: yesOrNo,
   ifRevision: [(value) => value === '*' || revision[0](value), "a revision (an integer) or '*'"],
   initial: yesOrNo,
+  jobs: yesOrNo,
   json: [
     (value) => typeof value === 'object' && value !== null && 'parse' in value && 'stringify' in value,
     'an object with `parse` and `stringify`, as `JSON` is',

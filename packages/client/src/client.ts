@@ -128,6 +128,11 @@ export interface ClientOptions {
    */
   readonly ordering?: boolean | undefined;
   /**
+   * With `false`, this client runs no scheduled job, whether it comes from `schedule()` or from `@Job`. That suits a
+   * script which starts the application's module. Default: true.
+   */
+  readonly jobs?: boolean | undefined;
+  /**
    * Called with an {@link AttemptReport} after each attempt, for logs and metrics. A silent attempt that the client has
    * repeated is reported as `UNREACHABLE`, and a second time if its result arrives first after all.
    */
@@ -161,6 +166,7 @@ const clientNames = [
   'waitWhenLimited',
   'batching',
   'ordering',
+  'jobs',
   'onAttempt',
   'json',
   'transport',
@@ -221,6 +227,9 @@ export class RaftdbClient extends Reader {
     const endpoints = new Endpoints(given.endpoints, tls, runtime);
     const credentials = credentialsOf(given);
     const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined, given.limitsTokenWait);
+    if (given.jobs === false) {
+      lifecycle.jobs.end();
+    }
     super(
       new Requester(lifecycle, {
         endpoints,
@@ -346,7 +355,7 @@ export class RaftdbClient extends Reader {
    *
    * After that, the client registers again whenever the lease was lost, and within a third of the `ttl` if somebody
    * deletes the key. If it cannot, `status` and `onError` report why. If the store refuses, for example for lack of
-   * permission, the client retries every 10 seconds.
+   * permission, the client retries every 10 seconds, and emits a process warning unless you pass `onError`.
    *
    * To edit the key from another program, write it with `keepTtl`. A plain `put` detaches the key from its lease, so
    * the key is permanent until the instance attaches it again, within a third of the `ttl`. Such an edit is lost if the
@@ -443,12 +452,12 @@ export class RaftdbClient extends Reader {
 
   /**
    * Runs `work` at the times of a cron expression, on one of the replicas that schedule this job. A run that was
-   * interrupted or missed is made up, and a failed one is retried. A run can complete twice, so use its `dueAt` as the
-   * idempotency key. See `docs/reference/jobs.md`.
+   * interrupted or missed is caught up, and a failed one is retried. A run can complete twice, so use its `dueAt` as
+   * the idempotency key. See `docs/reference/jobs.md`.
    *
-   * The returned promise has the `status` of an election, and resolves when `signal` aborts or the client is closed. It
-   * never rejects: the job outlasts all errors of the store, including an outage at startup and refusals such as that
-   * of its token, name or `value`.
+   * The returned promise has the `status` of an election. It resolves when `signal` aborts, the client is closed, or the
+   * Nest application that provides the client begins to shut down. It never rejects: the job outlasts all errors of the
+   * store, including an outage at startup and refusals such as that of its token, name or `value`.
    *
    * @param name - The job's lock, and the folder of its keys. `raftctl jobs` looks under `jobs/` by default.
    * @throws TypeError at once if an option is invalid, such as the cron expression or the time zone.
@@ -458,9 +467,9 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Runs `work` with one of `limit` permits, which are granted in order of arrival. Each caller holds a lock of its own
-   * under `NAME/tickets/`, also while it waits, and starts once fewer than `limit` older tickets exist. A permit costs
-   * two writes.
+   * Runs `work` with one of `limit` permits, which are granted in order of arrival at the store. Each caller holds a
+   * lock of its own under `NAME/tickets/`, also while it waits, and starts once fewer than `limit` older tickets exist.
+   * A permit costs two writes.
    *
    * - `held` is that ticket, and the store refuses its writes once it is lost. Its fence excludes no other holder.
    * - A crashed holder or waiter keeps its place until its `ttl` ends.
@@ -469,7 +478,8 @@ export class RaftdbClient extends Reader {
    * - Nested calls of one semaphore can deadlock. `lock()` with the same name is unrelated, and excludes nobody.
    * - Each waiter renews a lease, which counts towards the quota, and `raftctl locks` lists it. Keep to some hundred
    *   waiters, and use the default `ttl` for that many.
-   * - A client's waiters share one watch, or read the tickets each second if the watch is refused.
+   * - A client's waiters share one watch, or read the tickets each second if the watch is refused. If those reads are
+   *   refused too, the waiters reject with that error after their `ttl` at the latest.
    *
    * @throws RaftdbError `LOCKED` if no permit is free when `waitMs` ends, or `LOCK_LOST` if the permit is lost before
    *   the work ends.

@@ -12,7 +12,7 @@ export class DailyReport {
 
   @Job('jobs/daily-report', { cron: process.env.REPORT_TIME ?? '0 2 * * *', timeZone: 'UTC', ttl: '5s' })
   async write(held: HeldLock, { dueAt }: JobRun): Promise<void> {
-    // A run that is made up can start on a later day.
+    // A run that is caught up can start on a later day.
     const key = `reports/${dueAt.toISOString().slice(0, 10)}`;
     const orders = await this.store.count('orders/done/', { signal: held.signal });
     // A replica can crash after this write and before its run is recorded. The run is then repeated, and this condition fails.

@@ -105,16 +105,17 @@ export function padded(record: JobRecord): unknown {
   const withRun = (run: RecordedRun | null, padding = ''): object => ({ ...record, run, padding });
   let { run } = record;
   if (run !== null) {
-    run = { ...run, host: run.host && truncated(run.host, hostBytesMax) };
+    run = { ...run, host: run.host && storable(run.host, hostBytesMax) };
     const roomBytes = recordBytes - bytesOf(withRun({ ...run, error: '' })) + bytesOf('');
-    run = { ...run, error: run.error && truncated(run.error, Math.max(errorBytesMin, roomBytes)) };
+    run = { ...run, error: run.error && storable(run.error, Math.max(errorBytesMin, roomBytes)) };
   }
   // An unknown member can be a number that JavaScript reads as Infinity, which a write refuses.
   return JSON.parse(JSON.stringify(withRun(run, ' '.repeat(Math.max(0, recordBytes - bytesOf(withRun(run)))))));
 }
 
-/** Cuts a text between two characters, so that its JSON has at most `bytesMax` bytes. */
-function truncated(text: string, bytesMax: number): string {
+/** Makes a text well-formed, as the store requires, and cuts it between two characters so that its JSON has at most `bytesMax` bytes. */
+function storable(given: string, bytesMax: number): string {
+  const text = given.replace(/\p{Surrogate}/gu, '\uFFFD');
   if (text.length <= bytesMax && bytesOf(text) <= bytesMax) {
     return text;
   }

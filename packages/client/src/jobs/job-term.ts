@@ -1,11 +1,11 @@
-import { RaftdbError } from '../errors.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
+import { RetryLimit } from '../lifetime/retry-limit.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { HeldLock } from '../locking/lock.js';
-import type { Reader } from '../reader.js';
-import type { Requester } from '../requests/requester.js';
+import type { ClientParts } from '../reader.js';
 import type { Operation } from '../transactions.js';
 import { isBytes } from '../values/bytes.js';
+import { Writer } from '../writer.js';
 import { errorTextOf } from './error-text.js';
 import { padded, recordOf, recordSuffix, triggerSuffix } from './job-record.js';
 import type { JobRecord, RecordedRun } from './job-record.js';
@@ -14,9 +14,7 @@ import type { JobRules, Observation, Outcome } from './job-rules.js';
 import type { JobWork } from './schedule-options.js';
 
 /** A job of one client. */
-export interface ScheduledJob {
-  readonly store: Reader;
-  readonly requester: Requester;
+export interface ScheduledJob extends ClientParts {
   /** Ends when the replica shuts down. */
   readonly scope: Scope;
   readonly loop: BackgroundLoop;
@@ -39,15 +37,18 @@ export class JobTerm {
   async run(): Promise<void> {
     const { scope, rules } = this.job;
     for (;;) {
-      const observation = await this.retry(() => this.observe());
+      const observation = await this.retry(() => this.observe(), this.held.lost);
       const { record, takesTrigger, retryAtMs = Infinity } = decide(observation, rules);
       if (JSON.stringify(padded(record)) !== JSON.stringify(observation.record)) {
-        await this.write(record, takesTrigger ? [{ op: 'delete', key: this.held.name + triggerSuffix }] : []);
+        const more: Operation[] = takesTrigger ? [{ op: 'delete', key: this.held.name + triggerSuffix }] : [];
+        await this.write(this.held, record, more);
+        this.reportIfMissed(record, observation.record);
       }
       if (record.run?.status === 'running') {
         const outcome = await this.attempt(record.run);
         const ended = withOutcome(record, outcome, scope.runtime.dateMs(), rules);
-        await this.retry(() => this.write(ended));
+        await this.recordOutcome(ended);
+        this.reportIfMissed(ended, record);
         return;
       }
       const untilDueMs = Math.min(Date.parse(record.nextDueAt), retryAtMs) - scope.runtime.dateMs();
@@ -89,19 +90,34 @@ export class JobTerm {
   }
 
   /**
-   * Retries a request while the lock is held. Without an outcome, the next leader would repeat the attempt. And whatever refuses a
-   * read, such as a late token, also refuses the release, so ending the term would block the job until the lock expires.
+   * Without an outcome, the next leader would repeat the attempt. So this goes on after the client has given the lock up. The store may
+   * still have the lock, because its time stands still in an outage, and otherwise refuses the fence.
    */
-  private retry<Result>(request: () => Promise<Result>): Promise<Result> {
+  private recordOutcome(record: JobRecord): Promise<void> {
+    const { requester, keyNames } = this.job;
+    const writer = new Writer(requester, { lock: keyNames.full(this.held.name), fence: this.held.fence }, keyNames);
+    return this.retry(() => this.write(writer, record));
+  }
+
+  private reportIfMissed({ run }: JobRecord, { run: before }: JobRecord): void {
+    if (run?.status === 'missed' && (before?.status !== 'missed' || before.dueAt !== run.dueAt)) {
+      const message = `The run of ${this.held.name} that was due at ${run.dueAt} was missed, because deadlineMs has passed.`;
+      this.job.onFailure(Object.assign(new Error(message), { name: 'MissedRunError' }));
+    }
+  }
+
+  /** Whatever refuses a request for a while, such as a late token, also refuses the release. Ending the term would then gain nothing. */
+  private retry<Result>(request: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
     const { scope, loop } = this.job;
-    return scope.child(this.held.lost).run(async (retrying) => {
+    const limit = new RetryLimit(scope.runtime, this.held.ttlMs);
+    return scope.child(signal).run(async (retrying) => {
       for (;;) {
         try {
           const result = await request();
           loop.succeed();
           return result;
         } catch (error) {
-          if (!(error instanceof RaftdbError)) {
+          if (!limit.allows(error)) {
             throw error;
           }
           await loop.recover(error, retrying);
@@ -111,18 +127,20 @@ export class JobTerm {
   }
 
   /**
-   * Lasts as long as the lock, because a write that timed out and took effect would cost an attempt. A shutdown leaves it the time
+   * Gets at least the lock's TTL, because a write that timed out and took effect would cost an attempt. A shutdown leaves it the time
    * of an ordinary call.
    */
-  private async write(record: JobRecord, more: readonly Operation[] = []): Promise<void> {
+  private async write(writer: Writer, record: JobRecord, more: readonly Operation[] = []): Promise<void> {
     const { requester, scope } = this.job;
-    const put: Operation = { op: 'put', key: this.held.name + recordSuffix, value: padded(record) };
+    const { name, ttlMs, fenceHeaders } = this.held;
+    const put: Operation = { op: 'put', key: name + recordSuffix, value: padded(record) };
+    const timeoutMs = Math.max(ttlMs, requester.timeoutMs);
     await requester.lifecycle.requests.child().run((writing) => {
       const giveUp = (): void => {
         writing.end(scope.reason);
       };
       writing.own(scope.onEnd(() => writing.setTimer(giveUp, requester.timeoutMs)));
-      return this.held.txn({ then: [put, ...more] }, { signal: writing.signal, timeoutMs: Infinity });
+      return writer.txn({ then: [put, ...more] }, { signal: writing.signal, timeoutMs, fenceHeaders });
     });
   }
 }

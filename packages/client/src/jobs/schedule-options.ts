@@ -10,7 +10,9 @@ import type { JobRules } from './job-rules.js';
 
 export interface JobOptions {
   /**
-   * Five fields, or six with the seconds first: `0 2 * * *` is every day at 2:00. Nest's `CronExpression` values work.
+   * Five fields, or six with the seconds first: `0 2 * * *` is every day at 2:00. Nest's `CronExpression` values work,
+   * and so do presets such as `@daily`. If both day fields leave days out, a day needs to match only one of them:
+   * `0 9 1 * MON` is due on the first of the month and on every Monday.
    */
   readonly cron: string;
   /**
@@ -34,14 +36,17 @@ export interface JobOptions {
   readonly ttl?: string | undefined;
   /** Names the replica in `raftctl jobs` and the console. Default: the host name. */
   readonly value?: unknown;
+  /** This replica checks the options, but never runs the job. The client's option `jobs` does that for all jobs. */
+  readonly disabled?: boolean | undefined;
 }
 
 export interface ScheduleOptions extends JobOptions, LoopOption {
   /** Stops scheduling the job on this replica, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called with the error of each failed attempt, and with each error of the store. Without it, all but transient
-   * errors are process warnings.
+   * Called with the error of each failed attempt, with each error of the store, and with an error named
+   * `MissedRunError` for each run that has passed its deadline. Without it, all but transient errors are process
+   * warnings.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
@@ -67,7 +72,7 @@ export type JobWork = (held: HeldLock, run: JobRun) => unknown;
 
 const optionNames = [
   ...['cron', 'timeZone', 'attempts', 'retryMs', 'deadlineMs'],
-  ...['ttl', 'value', 'signal', 'onError'],
+  ...['ttl', 'value', 'disabled', 'signal', 'onError'],
 ] as const;
 
 /** The limits of the nodes. A job retries every refusal, so it would never report these at startup. */

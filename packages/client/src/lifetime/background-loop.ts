@@ -43,6 +43,8 @@ export interface ErrorOptions {
 export interface BackgroundOptions extends ErrorOptions {
   readonly kind: BackgroundKind;
   readonly name: string;
+  /** Called when the work is active again after an error. */
+  readonly onRecovered?: () => void;
   /** Nobody awaits the work, so it also retries after an error that would end it, in case an operator removes the cause. */
   readonly isPersistent?: boolean;
   /** The client's token comes from a file or a function, so a refused one may be about to be replaced. */
@@ -146,6 +148,7 @@ export class BackgroundLoop {
   succeed(): void {
     if (this.state === 'retrying') {
       this.recoveredMs = this.scope.runtime.nowMs();
+      callBack(() => this.options.onRecovered?.());
     }
     this.state = 'active';
     this.error = null;

@@ -12,7 +12,10 @@ const cleanUpMsMax = 3000;
 export class Lifecycle {
   /** Ends when `close()` is called. Locks, elections, leases, watches and copies are its children. */
   readonly work: Scope;
-  /** Ends once that work has finished. Requests are sent until then. */
+  /** Ends with {@link work}, or earlier when a Nest application begins to shut down. */
+  readonly jobs: Scope;
+  readonly pendingJobs = new PendingTasks();
+  /** Ends once all work has finished. Requests are sent until then. */
   readonly requests: Scope;
   /** The background work that has a status. */
   readonly loops = new Set<BackgroundLoop>();
@@ -26,12 +29,18 @@ export class Lifecycle {
     private readonly limitsTokenWait = false,
   ) {
     this.work = new Scope(runtime);
+    this.jobs = this.work.child();
     this.requests = new Scope(runtime);
   }
 
   /** Runs `work` in a scope that ends with the signal or the client. {@link close} waits for it. */
   run<Result>(signal: AbortSignal | undefined, work: (scope: Scope) => Promise<Result>): Promise<Result> {
     return this.pendingTasks.add(this.work.child(signal).run(work));
+  }
+
+  /** As {@link run}, in a scope that also ends with {@link jobs}. */
+  runJob(signal: AbortSignal | undefined, job: (scope: Scope) => Promise<void>): Promise<void> {
+    return this.pendingTasks.add(this.pendingJobs.add(this.jobs.child(signal).run(job)));
   }
 
   /** A loop that is listed in {@link loops} until its scope ends. */

@@ -3,8 +3,10 @@ import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
 import { BackgroundLoop } from '../lifetime/background-loop.js';
 import { Scope } from '../lifetime/scope.js';
+import { asSentence, messageOf } from '../message-of.js';
 import { withObstacle } from '../requests/obstacle.js';
 import type { RenewalLimits, Requester } from '../requests/requester.js';
+import { isTransient, isWrongSite } from '../requests/verdict.js';
 import type { Cancel } from '../runtime.js';
 import { keepAlive, release } from './lease-requests.js';
 
@@ -40,7 +42,7 @@ export class HeldLease {
   readonly renewing: Scope;
   private isOver = false;
   private cancelExpiry: Cancel | undefined;
-  /** Why renewals fail while the client waits for its next token. */
+  /** Why renewals are refused, if that may pass, as while the client waits for its next token. */
   private refusal: string | undefined;
   private revocation: Promise<void> | null = null;
   /** The ID to pass as the option `lease` of a write. */
@@ -162,6 +164,8 @@ export class HeldLease {
         this.refusal = reason;
       } else if (reason !== undefined) {
         this.lose(lossError(reason));
+      } else if (!isTransient(error) || isWrongSite(error)) {
+        this.refusal = `The lease cannot be renewed: ${asSentence(messageOf(error))}`;
       }
       throw error;
     }

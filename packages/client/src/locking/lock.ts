@@ -49,6 +49,11 @@ export class HeldLock extends Writer {
     return this.lease.remainingMs;
   }
 
+  /** @internal */
+  get ttlMs(): number {
+    return this.lease.ttlMs;
+  }
+
   /** What the holder is told if its time runs out. @internal */
   get expiryReason(): string {
     return this.lease.expiryReason;

@@ -1,4 +1,5 @@
 import { hasCode, RaftdbError } from '../errors.js';
+import { RetryLimit } from '../lifetime/retry-limit.js';
 import type { ClientParts } from '../reader.js';
 import type { Cancel } from '../runtime.js';
 import type { Candidate } from './acquire.js';
@@ -85,15 +86,15 @@ export class SemaphoreCall {
     return count <= this.caller.limit;
   }
 
-  private async untilTurn(id: string, { signal }: HeldLock): Promise<void> {
+  private async untilTurn(id: string, { signal, ttlMs }: HeldLock): Promise<void> {
     const { client, folder } = this;
     const { scope, limit } = this.caller;
     const waitInQueue = (): Promise<boolean> =>
-      scope
-        .child(signal)
-        .run((waiting) =>
-          waiting.settlesWithin(TicketQueue.open(client, folder).turnOf(id, limit, waiting), this.leftMs),
-        );
+      scope.child(signal).run(async (waiting) => {
+        const retries = new RetryLimit(scope.runtime, ttlMs);
+        const turn = TicketQueue.open(client, folder).turnOf(id, { limit, retries }, waiting);
+        return (await waiting.settlesWithin(turn, this.leftMs)) && turn.then(() => true);
+      });
     const hasTurn = this.leftMs > 0 && (await waitInQueue());
     // The copy may lag, so only a consistent read can refuse a caller.
     if (!hasTurn && !(await readTickets(client, folder, signal)).slice(0, limit).includes(id)) {

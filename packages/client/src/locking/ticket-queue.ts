@@ -1,5 +1,6 @@
 import type { Item } from '../../../../src/api/answers.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
+import type { RetryLimit } from '../lifetime/retry-limit.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
 import type { Requester } from '../requests/requester.js';
@@ -14,7 +15,9 @@ const openQueues = new WeakMap<Requester, Map<string, TicketQueue>>();
 
 interface Waiter {
   readonly limit: number;
+  readonly retries: RetryLimit;
   readonly start: () => void;
+  readonly fail: (error: unknown) => void;
 }
 
 /**
@@ -30,7 +33,7 @@ export class TicketQueue {
   private constructor(client: ClientParts, folder: string) {
     const { lifecycle } = client.requester;
     this.scope = lifecycle.work.child();
-    // It retries every refusal. If one lasts, the waiters cannot renew their tickets either, and fail when they ask for new ones.
+    // It retries every refusal, because the waiters can do with polling.
     const loop = lifecycle.startLoop(this.scope, { kind: 'copy', name: folder, isPersistent: true });
     // They reject only because the scope has ended.
     void Promise.allSettled([this.watch(client, folder, loop), this.poll(client, folder, loop)]);
@@ -53,17 +56,21 @@ export class TicketQueue {
     return queue;
   }
 
-  /** Resolves when fewer than `limit` older tickets exist. The waiter leaves when its scope ends. */
-  turnOf(ticket: string, limit: number, waiting: Scope): Promise<void> {
-    return new Promise((start) => {
-      this.waiters.set(ticket, { limit, start });
+  /**
+   * Resolves when fewer than `limit` older tickets exist. The waiter leaves when its scope ends.
+   *
+   * @throws If the tickets cannot be read, and `retries` allows no more. The waiter would otherwise keep its permit unused.
+   */
+  turnOf(ticket: string, { limit, retries }: Pick<Waiter, 'limit' | 'retries'>, waiting: Scope): Promise<void> {
+    return new Promise((start, fail) => {
+      this.waiters.set(ticket, { limit, retries, start, fail });
       waiting.own(() => {
         this.waiters.delete(ticket);
         if (this.waiters.size === 0) {
           this.scope.end();
         }
       });
-      this.update(this.tickets);
+      this.startTurns();
     });
   }
 
@@ -86,14 +93,29 @@ export class TicketQueue {
   private async poll(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
     while (await this.scope.pause(pollMs)) {
       if (loop.status.state !== 'active') {
-        await readTickets(client, folder, this.scope.signal).then(this.update.bind(this), () => undefined);
+        await readTickets(client, folder, this.scope.signal).then(this.update.bind(this), this.refuse.bind(this));
       }
     }
   }
 
   private update(tickets: readonly string[]): void {
     this.tickets = tickets;
-    tickets.forEach((ticket, olderCount) => {
+    for (const { retries } of this.waiters.values()) {
+      retries.reset();
+    }
+    this.startTurns();
+  }
+
+  private refuse(error: unknown): void {
+    for (const { retries, fail } of this.waiters.values()) {
+      if (!retries.allows(error)) {
+        fail(error);
+      }
+    }
+  }
+
+  private startTurns(): void {
+    this.tickets.forEach((ticket, olderCount) => {
       const waiter = this.waiters.get(ticket);
       if (waiter !== undefined && olderCount < waiter.limit) {
         waiter.start();

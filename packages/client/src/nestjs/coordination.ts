@@ -3,7 +3,7 @@ import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/c
 import type { RaftdbClient } from '../client.js';
 import { PendingTasks } from '../lifetime/pending-tasks.js';
 import { Scope } from '../lifetime/scope.js';
-import { messageOf } from '../message-of.js';
+import { asSentence, messageOf } from '../message-of.js';
 import { isInterruption, isLocalShutdown } from '../requests/verdict.js';
 import type { Cancel, Runtime } from '../runtime.js';
 import { WatchCache } from '../watching/watch-cache.js';
@@ -174,7 +174,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     };
     await new Promise<void>((resolve) => {
       const onError = (error: unknown): void => {
-        logFailure(this.logger, loop, error, (reason) => `${who}: ${reason} Retrying.`);
+        logFailure(this.logger, loop, error, (reason) => `${who}: ${asSentence(reason)} Retrying.`);
         if (!isInterruption(error)) {
           resolve();
         }
@@ -184,6 +184,9 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
         name: prefix,
         isPersistent: true,
         onError,
+        onRecovered: () => {
+          this.logger.log(`${who} receives changes again.`);
+        },
       });
       const onEvent = async (changed: readonly string[]): Promise<void> => {
         if (isTold) {

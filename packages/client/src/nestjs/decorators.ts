@@ -24,8 +24,8 @@ export type JobDecorator = <Method extends JobWork>(
  * is not wrapped, so a direct call is an ordinary one.
  *
  * It needs a singleton provider or controller, and no `ScheduleModule`. A request-scoped `useFactory` provider has no
- * instance at startup, so its job is not found and never runs. A job can run as soon as all `onModuleInit` hooks have
- * finished.
+ * instance at startup, so its job is not found and never runs. Nor does that of a lazy module, which logs a warning. A
+ * job can run as soon as all `onModuleInit` hooks have finished.
  *
  * The application does not start if two jobs have the same name, an option is invalid, or the method also has `@Cron`,
  * `@Interval`, `@Timeout`, `@WithLock`, `@LeaderOnly` or a route.

@@ -39,6 +39,10 @@ export function markJob(prototype: object, method: string, mark: JobMark): void 
   metadata.defineMetadata(JOBS, [...marks, mark], prototype, method);
 }
 
+export function isJob(instance: object, method: string): boolean {
+  return metadata.getMetadata(JOBS, instance, method) !== undefined;
+}
+
 /** @throws TypeError for a method that cannot be a job. */
 export function jobMethodsOf({ instance, methodNames, isSingleton }: Provided): JobMethod[] {
   return methodNames.flatMap((method) => {

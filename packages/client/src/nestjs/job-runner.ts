@@ -3,7 +3,7 @@ import type { RaftdbClient } from '../client.js';
 import { errorTextOf } from '../jobs/error-text.js';
 import type { JobRun } from '../jobs/schedule-options.js';
 import { PendingTasks } from '../lifetime/pending-tasks.js';
-import type { Scope } from '../lifetime/scope.js';
+import { Scope } from '../lifetime/scope.js';
 import type { HeldLock } from '../locking/lock.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
@@ -12,7 +12,10 @@ import { completeLock, lacks, lifecycleOf } from './mock-client.js';
 import type { Outage } from './outage.js';
 import { shutdownError } from './shutdown-order.js';
 
-/** Schedules the methods with `@Job`. */
+/** How long the other modules' shutdown hooks wait for interrupted jobs. Some jobs end only through those hooks. */
+const stepMsMax = 5000;
+
+/** Schedules the methods with `@Job`, and interrupts them and those of `schedule()` at a shutdown. */
 export class JobRunner {
   private readonly logger = new Logger('Raftdb');
   private readonly pendingTasks = new PendingTasks();
@@ -32,14 +35,19 @@ export class JobRunner {
     try {
       jobs.forEach(this.schedule.bind(this));
     } catch (error) {
-      this.interrupt();
+      this.scope.end(shutdownError());
       throw error;
     }
   }
 
-  /** Aborts the signals of the runs, and starts no more. */
-  interrupt(): void {
+  /** Aborts the signals of the runs, starts no more, and gives each the time to finish its step. */
+  async interrupt(): Promise<void> {
+    const { jobs, pendingJobs, runtime } = lifecycleOf(this.client);
     this.scope.end(shutdownError());
+    jobs.end(shutdownError());
+    if (!pendingJobs.isIdle) {
+      await new Scope(runtime).settlesWithin(pendingJobs.ended(), stepMsMax);
+    }
   }
 
   ended(): Promise<void> {
@@ -47,13 +55,23 @@ export class JobRunner {
   }
 
   private schedule(job: JobMethod): void {
-    const { client, scope } = this;
+    const { client } = this;
     const { name } = job;
+    const scope = this.scope.child();
     const onError = this.outage.logElectionError.bind(this.outage, name);
     const loop = lifecycleOf(client).startLoop(scope, { kind: 'election', name, isPersistent: true, onError });
-    // The errors of the store go to the loop, and `attempt` logs those of the method.
-    const options = { ...job.options, signal: scope.signal, loop, onError: () => undefined };
-    void this.pendingTasks.add(client.schedule(name, options, this.attempt.bind(this, job)));
+    const options = { ...job.options, signal: scope.signal, loop, onError: this.warnIfMissed.bind(this) };
+    // A job that is turned off ends at once, and must not stay in `backgroundStatus()`.
+    void this.pendingTasks.add(client.schedule(name, options, this.attempt.bind(this, job))).then(() => {
+      scope.end();
+    });
+  }
+
+  /** The errors of the store go to the loop, and `attempt` logs those of the method. */
+  private warnIfMissed(error: unknown): void {
+    if (error instanceof Error && error.name === 'MissedRunError') {
+      this.logger.warn(error.message);
+    }
   }
 
   private async attempt({ name, who, work }: JobMethod, given: HeldLock, run: JobRun): Promise<void> {

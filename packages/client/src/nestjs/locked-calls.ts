@@ -5,6 +5,7 @@ import { durationMs } from '../duration.js';
 import { hasCode } from '../errors.js';
 import { BackgroundLoop, storeFullPauseMs } from '../lifetime/background-loop.js';
 import { PendingTasks } from '../lifetime/pending-tasks.js';
+import { RetryLimit } from '../lifetime/retry-limit.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { LockOptions } from '../locking/acquire.js';
 import type { HeldLock } from '../locking/lock.js';
@@ -198,11 +199,13 @@ export class LockedCalls {
         throw error;
       }
       void this.untilRetry(error);
-      if (!(await this.retryWhile(isInterruption, write, held.signal))) {
+      const limit = new RetryLimit(runtime, held.ttlMs);
+      const isOutage = (next: unknown): boolean => isInterruption(next) && limit.allows(next);
+      if (!(await this.retryWhile(isOutage, write, held.signal))) {
         // Released before the run is recorded, the lock would let the next holder repeat it. A store can stay full, so with a
         // substitute for the record that wait ends with the period.
         const mayPass = (next: unknown): boolean =>
-          isInterruption(next) || (isStoreFull(next) && lastRun.needsLock(startedMs));
+          isOutage(next) || (isStoreFull(next) && lastRun.needsLock(startedMs));
         void nested.run(() => this.retryWhile(mayPass, write, this.serving.signal));
         // If only this replica is cut off, another one repeats the run, and only one call of a period may succeed.
         throw error;

@@ -58,6 +58,6 @@ export function completeLock(client: RaftdbClient, name: string, given: Partial<
     return given as HeldLock;
   }
   const { signal } = new AbortController();
-  const defaults = { name, fence: 1, remainingMs: Infinity, signal, lost: signal, throwIfLost: () => undefined };
-  return Object.setPrototypeOf({ ...defaults, ...given }, client) as HeldLock;
+  const neverLost = { ttlMs: Infinity, remainingMs: Infinity, signal, lost: signal, throwIfLost: () => undefined };
+  return Object.setPrototypeOf({ name, fence: 1, ...neverLost, ...given }, client) as HeldLock;
 }

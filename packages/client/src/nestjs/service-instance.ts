@@ -4,7 +4,7 @@ import type { FactoryProvider, OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { RaftdbClient } from '../client.js';
 import type { Scope } from '../lifetime/scope.js';
-import { messageOf } from '../message-of.js';
+import { asSentence, messageOf } from '../message-of.js';
 import type { RegisterOptions, Registration } from '../registry/registration.js';
 import { logFailure } from './followed-keys.js';
 import { lacks, lifecycleOf } from './mock-client.js';
@@ -96,8 +96,16 @@ class ServiceInstance implements OnApplicationBootstrap {
       name: service,
       isPersistent: true,
       onError: (error) => {
-        logFailure(logger, loop, error, (reason) => `${service} may not list this instance: ${reason} Retrying.`);
+        logFailure(
+          logger,
+          loop,
+          error,
+          (reason) => `${service} may not list this instance: ${asSentence(reason)} Retrying.`,
+        );
         onError?.(error);
+      },
+      onRecovered: () => {
+        logger.log(`${service} lists this instance again.`);
       },
     });
     const listed: unknown = typeof value === 'function' ? await value(address) : value;

@@ -5,9 +5,11 @@ import type { BackgroundLoop, BackgroundStatus, ErrorOptions, LoopOption } from 
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { HeldLease } from '../locking/held-lease.js';
+import { messageOf } from '../message-of.js';
 import type { Reader } from '../reader.js';
 import type { CallOptions } from '../requests/call.js';
-import { isInterruption, isStoreFull } from '../requests/verdict.js';
+import { isInterruption, isStoreFull, isWrongSite } from '../requests/verdict.js';
+import { warn } from '../warnings.js';
 
 export interface RegisterOptions extends CallOptions, ErrorOptions, LoopOption {
   /**
@@ -62,7 +64,7 @@ export class Registration {
     private readonly lifecycle: Lifecycle,
     private readonly listing: Listing,
   ) {
-    const { prefix, id, signal, loop, onError } = listing;
+    const { prefix, id, signal, loop, onError = this.warnUnlessPassing.bind(this) } = listing;
     this.id = id;
     this.value = listing.value;
     this.key = prefix + id;
@@ -164,12 +166,14 @@ export class Registration {
         if (!this.wasListed && this.listing.loop === undefined) {
           throw error;
         }
-        const passes =
-          isInterruption(error) ||
-          isStoreFull(error) ||
-          hasCode(error, 'LOCK_LOST', 'LEASE_NOT_FOUND', 'CONDITION_FAILED');
-        await loop.recover(error, scope, { isFinal: !passes });
+        await loop.recover(error, scope, { isFinal: !passesByItself(error) });
       }
+    }
+  }
+
+  private warnUnlessPassing(error: unknown): void {
+    if (!passesByItself(error) || (isWrongSite(error) && this.loop.failureCount === 1)) {
+      warn(`The instance ${JSON.stringify(this.key)} may not be listed: ${messageOf(error)}`);
     }
   }
 
@@ -229,4 +233,10 @@ export class Registration {
   private get limits(): CallOptions {
     return { signal: this.scope.signal, timeoutMs: this.listing.timeoutMs };
   }
+}
+
+function passesByItself(error: unknown): boolean {
+  return (
+    isInterruption(error) || isStoreFull(error) || hasCode(error, 'LOCK_LOST', 'LEASE_NOT_FOUND', 'CONDITION_FAILED')
+  );
 }

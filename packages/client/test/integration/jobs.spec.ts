@@ -103,7 +103,7 @@ it('records work that returns during a shutdown as a success', async () => {
   expect((await record())?.run?.status).toBe('succeeded');
 });
 
-it('makes up only the latest of the runs that were missed', async () => {
+it('catches up only the latest of the runs that were missed', async () => {
   await makeDue();
   jest.setSystemTime(Date.parse(night(5)) + 60_000);
   startReplica('a');
@@ -121,6 +121,12 @@ it.each([
   [Object.assign(new Error(), { message: { error: 'denied' } }), 'Error'],
   [{ message: 'Not found', config: { token: 'secret' } }, 'Not found'],
   [Object.create(null), 'The error has no message.'],
+  [new SyntaxError('Unexpected token \ud83d'), 'Unexpected token \ufffd'],
+  [
+    { status: 503, code: 'BUSY', token: 'secret' },
+    'An object without a message: { code: "BUSY", status: 503, token: … }',
+  ],
+  [Object.assign(Object.create(null), { reason: 'late' }), 'An object without a message: { reason: "late" }'],
   [undefined, 'undefined'],
   ['a string', 'a string'],
 ])('retries work that throws %p, and then records the failure', async (thrown, error) => {
@@ -183,7 +189,53 @@ it('starts no attempt whose deadline has passed during the write before it', asy
   });
   startReplica('a', undefined, { deadlineMs: 3000 }, slow);
   await untilStatus('missed');
-  expect(runs).toEqual([]);
+  await until(() => errors.length > 0);
+  expect([runs, errors]).toMatchObject([[], [{ name: 'MissedRunError' }]]);
+});
+
+it('warns once of a run that has missed its deadline', async () => {
+  const warnings = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  await makeDue();
+  await pause(2000);
+  void store.schedule(name, { ...nightly, deadlineMs: 1000 }, () => undefined);
+  await untilStatus('missed');
+  await pause(10_000);
+  expect(warnings.mock.calls).toEqual([[expect.stringContaining(`due at ${night(2)} was missed`), 'RaftdbWarning']]);
+});
+
+it.each([
+  [{ disabled: true }, {}],
+  [{}, { jobs: false }],
+])('checks but does not run a job with the options %j and those of the client %j', async (options, own) => {
+  await makeDue();
+  const client = connect({ ...server.options(), ...own });
+  const work = jest.fn();
+  await client.schedule(name, { ...nightly, ...options }, work);
+  expect([work.mock.calls, (await record())?.cron, client.backgroundStatus()]).toEqual([[], undefined, []]);
+  expect(() => client.schedule(name, { ...nightly, ...options, cron: '' }, work)).toThrow('is invalid');
+});
+
+describe('a replica whose outcome is refused for good', () => {
+  it.each([
+    [422, { code: 'SCHEMA_VIOLATION' }, 0],
+    [403, { code: 'FORBIDDEN' }, 10_000],
+    [403, 'from a proxy', 10_000],
+    [404, 'from a proxy', 40_000],
+  ])('with %d %j reports that, and passes the lock on after %d ms', async (status, body, ms) => {
+    await makeDue();
+    const refuser = new FetchTransport(() => Promise.resolve(Response.json(body, { status })));
+    const refused = optionsThrough(server, (request, send) =>
+      typeof request.body === 'string' && request.body.includes('"succeeded"') ? refuser.send(request) : send(),
+    );
+    let fence = 0;
+    startReplica('a', (held) => (fence ||= held.fence), { ttl: '10s' }, refused);
+    await until(() => runs.length === 1);
+    await pause(ms + 3000);
+    expect((await store.holder(name))?.fence).not.toBe(fence);
+    expect(errors[0]).toMatchObject({ status });
+    startReplica('b');
+    await untilStatus('succeeded');
+  });
 });
 
 describe('in an outage', () => {
@@ -222,6 +274,22 @@ describe('in an outage', () => {
     startReplica('a', work, {}, refusing(status, code));
     await untilStatus('succeeded');
     expect(summary()).toEqual(['a 2 #1']);
+  });
+
+  it('a success is recorded after the client has given the lock up, if the store still has it', async () => {
+    await makeDue();
+    isDown = false;
+    const work: JobWork = async ({ signal }) => {
+      isDown = true;
+      await untilAborted(signal);
+      void pause(20_000).then(() => (isDown = false));
+    };
+    // The store's own clock stays behind, as its log time does in an outage.
+    startReplica('a', work, { ttl: '5m' }, refusing(503, 'NO_LEADER'));
+    await until(() => runs.length === 1);
+    jest.setSystemTime(Date.now() + 300_000);
+    await untilStatus('succeeded');
+    expect([summary(), errors.at(-1)]).toMatchObject([['a 2 #1'], expect.any(Error)]);
   });
 
   it('an idle job keeps its lock while its token is refused, and runs at once afterwards', async () => {

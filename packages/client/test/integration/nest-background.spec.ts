@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { Inject, Injectable } from '@nestjs/common';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Cron } from '@nestjs/schedule';
 import { Deferred } from '../../../../src/lib/deferred.js';
+import { until } from '../../../../test/support/eventually.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../src/index.js';
 import type { ClientOptions, JsonFormat } from '../../src/index.js';
 import { LeaderOnly, LiveConfig, OnKeyChange, RaftdbHealth, storedConfig, WithLock } from '../../src/nestjs/index.js';
@@ -47,6 +48,27 @@ function refusing(refusal: () => Response, isRefused: (path: string) => boolean)
   const refuser = new FetchTransport(() => Promise.resolve(refusal()));
   return optionsThrough(server, (request, send) => (isRefused(request.path) ? refuser.send(request) : send()));
 }
+
+it('logs when a listener and a configuration are watched again', async () => {
+  const logged = jest.spyOn(Logger.prototype, 'log');
+  @Injectable()
+  class Listener {
+    @OnKeyChange('f/')
+    hear(): undefined {
+      return undefined;
+    }
+  }
+  let isDown = true;
+  const options = optionsWithOutage(server, ({ path }) => isDown && path.startsWith('/watch'));
+  const client = new RaftdbClient(options);
+  await Promise.all([flagsOf(client), startReplica(Listener, options)]);
+  isDown = false;
+  const lines = () => logged.mock.calls.map(([line]) => String(line)).filter((line) => line.endsWith(' again.'));
+  await until(() => lines().length === 2);
+  expect(lines().sort()).toEqual(['Listener.hear receives changes again.', 'f/ is watched again.']);
+  logged.mockRestore();
+  await client.close();
+});
 
 it('tells a listener of no further key once the application closes', async () => {
   const heard: string[] = [];

@@ -127,7 +127,7 @@ it('completes a run once although all replicas are replaced during it', async ()
   expect(await raftctl('jobs billing/jobs/rolling --check --grace 0s')).toMatchObject({ code: 0 });
 });
 
-it('makes up a run that is due while all replicas are stopped, and reports it as overdue until then', async () => {
+it('catches up a run that is due while all replicas are stopped, and reports it as overdue until then', async () => {
   const { env, dueAt } = await scheduleSoon('jobs/stopped');
   await stop('old0');
   const check = () => raftctl('jobs billing/jobs/stopped --check --grace 2s');

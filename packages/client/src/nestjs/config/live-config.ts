@@ -73,7 +73,10 @@ export class LiveConfig<Values extends object> {
       }
       options.onError?.(error);
     };
-    this.#loop = lifecycle.startLoop(scope, { kind: 'configuration', name, isPersistent: true, onError });
+    const onRecovered = (): void => {
+      this.#logger.log(`${name} is watched again.`);
+    };
+    this.#loop = lifecycle.startLoop(scope, { kind: 'configuration', name, isPersistent: true, onError, onRecovered });
     this.#loop.setProblem(this.#state.error, this.#state.withheldKeys);
     if (!lacks(client, 'watch')) {
       const selected = isDocument(options) ? { keys: name } : { prefixes: name };

@@ -7,13 +7,14 @@ const run = { dueAt: time, attempt: 1, manual: false, status: 'failed', startedA
 const record = { cron: '0 2 * * *', timeZone: 'UTC', nextDueAt: time, lastDueAt: time, owedSince: time };
 const stored = (value: unknown): string => JSON.stringify(padded(recordOf(JSON.stringify(value))));
 
-it('has the same size whatever the error and the host, and is stable once stored', () => {
-  const unit = fc.constantFrom('a', 'é', '😀', '"', '\n', '\u0000', '\ud800');
+it('has the same size and is well-formed whatever the error and the host, and is stable once stored', () => {
+  const unit = fc.constantFrom('a', 'é', '😀', '"', '\n', '\u0000', '\ud800', '\udc00');
   const text = fc.option(fc.string({ unit, maxLength: 1200, size: 'max' }));
   fc.assert(
     fc.property(text, text, (error, host) => {
       const json = stored({ ...record, run: { ...run, error, host } });
       expect(Buffer.byteLength(json)).toBe(recordBytes);
+      expect(json).not.toMatch(/\\ud[89a-f]/);
       expect(JSON.stringify(padded(recordOf(json)))).toBe(json);
     }),
     { seed: 1, numRuns: 100 },

@@ -1,0 +1,82 @@
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { Injectable } from '@nestjs/common';
+import { until } from '../../../../test/support/eventually.js';
+import { FetchTransport } from '../../src/index.js';
+import type { ClientOptions, HttpRequest, RaftdbClient } from '../../src/index.js';
+import { WithLock } from '../../src/nestjs/index.js';
+import type { TestServer } from '../../src/testing/test-server.js';
+import { closeClients, connect } from '../support/clients.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
+import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
+import { closeReplicas, startReplica } from '../support/replicas.js';
+import { untilAborted } from '../support/waiting.js';
+
+const refusal = { code: 'UNEXPECTED_ANSWER', status: 403 };
+
+let server: TestServer;
+let store: RaftdbClient;
+
+beforeEach(async () => {
+  startVirtualClock();
+  server = await startTestServer();
+  store = connect(server.options());
+});
+
+afterEach(async () => {
+  await closeReplicas();
+  await closeClients();
+  await server.stop();
+  stopVirtualClock();
+  jest.restoreAllMocks();
+});
+
+/** Through a proxy that refuses some requests, and passes the others. */
+function refusing(isRefused: (request: HttpRequest) => boolean): ClientOptions {
+  const proxy = new FetchTransport(() => Promise.resolve(new Response('Blocked by a rule', { status: 403 })));
+  return optionsThrough(server, (request, send) => (isRefused(request) ? proxy.send(request) : send()));
+}
+
+it('a lease whose renewals are refused is lost with that reason', async () => {
+  const { signal } = await connect(refusing(({ path }) => path.endsWith('/keepalive'))).lease('3s');
+  await untilAborted(signal);
+  expect(String(signal.reason)).toMatch(/cannot be renewed: .* status 403 .* Blocked by a rule/);
+});
+
+it("a semaphore's waiter that cannot read the tickets fails, and releases its own", async () => {
+  const blind = connect(refusing(({ path }) => /^\/(watch|key\?)/.test(path)));
+  await expect(blind.semaphore('s', { limit: 1, ttl: '10s' }, () => 'ran')).rejects.toMatchObject(refusal);
+  expect(await store.count('s/')).toBe(0);
+});
+
+it('a call with oncePer whose record is refused fails, and releases its lock', async () => {
+  @Injectable()
+  class Reports {
+    @WithLock('l', { oncePer: '1h', ttl: '10s' })
+    send(): Promise<void> {
+      return Promise.resolve();
+    }
+  }
+  const reports = await startReplica(
+    Reports,
+    refusing(({ path }) => path.startsWith('/txn')),
+  );
+  await expect(reports.send()).rejects.toMatchObject(refusal);
+  await until(async () => (await store.holder('l')) === null);
+  expect(await store.count('l')).toBe(0);
+});
+
+it('a registration without onError warns if it cannot list its instance again', async () => {
+  const warnings = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const registration = await store.register('web', 'text', { id: 'a' });
+  await store.putSchema({ prefix: 'web/' }, { type: 'number' });
+  await store.delete('web/a');
+  await until(() => warnings.mock.calls.length > 0);
+  expect(warnings.mock.calls[0]?.[0]).toMatch(/^The instance "web\/a" may not be listed: /);
+  expect(registration.status).toMatchObject({ state: 'retrying', error: { code: 'SCHEMA_VIOLATION' } });
+});
+
+it('publishing a schema that is refused fails after one request', async () => {
+  const isRefused = jest.fn(({ path }: HttpRequest) => path.startsWith('/schema'));
+  await expect(connect(refusing(isRefused)).putSchema({ key: 'k' }, {})).rejects.toMatchObject(refusal);
+  expect(isRefused).toHaveBeenCalledTimes(1);
+});
