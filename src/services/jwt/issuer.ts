@@ -5,6 +5,7 @@ import type { JWTVerifyGetKey } from 'jose';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
 import { oneLine } from '../../lib/one-line.js';
+import { withoutCredentials } from '../../process/proxy-options.js';
 import { baseOf, loadKeys } from './load-keys.js';
 import type { LoadedKeys } from './load-keys.js';
 
@@ -109,7 +110,6 @@ export class Issuer {
   }
 }
 
-/** Node's errors name a proxy by its whole URL, which can include a password. */
 function reasonOf(error: unknown): string {
-  return oneLine(String(error).replace(/\/\/[^/\s]*@/g, '//'), 300);
+  return oneLine(withoutCredentials(String(error)), 300);
 }

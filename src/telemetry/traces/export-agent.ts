@@ -4,6 +4,7 @@ import type { ClientRequest } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { SettingsError } from '../../config/values/messages.js';
 import { socketLookup } from '../../dns/name-resolver.js';
+import { proxyOptions } from '../../process/proxy-options.js';
 import { otlpVariable } from '../trace-export.js';
 
 /** The default of the specification, and the longest delay of a timer. */
@@ -24,11 +25,13 @@ interface RequestAgent extends HttpAgent {
  * @throws SettingsError if a certificate or key cannot be read.
  */
 export function exportAgent({ protocol }: URL, env: NodeJS.ProcessEnv): HttpAgent {
+  const timeoutMs = timeoutMsOf(env);
   const shared = { keepAlive: true, lookup: socketLookup() };
   const agent = (
     protocol === 'https:'
       ? new HttpsAgent({
           ...shared,
+          ...proxyOptions(timeoutMs),
           ca: fileOf(env, 'CERTIFICATE'),
           allowPartialTrustChain: true,
           cert: fileOf(env, 'CLIENT_CERTIFICATE'),
@@ -36,7 +39,6 @@ export function exportAgent({ protocol }: URL, env: NodeJS.ProcessEnv): HttpAgen
         })
       : new HttpAgent(shared)
   ) as RequestAgent;
-  const timeoutMs = timeoutMsOf(env);
   const addRequest = agent.addRequest.bind(agent);
   agent.addRequest = (request, ...rest): void => {
     guard(request, timeoutMs);

@@ -1,6 +1,7 @@
 import { ExportResultCode, getNumberFromEnv } from '@opentelemetry/core';
 import { BatchSpanProcessor } from '@opentelemetry/sdk-trace-base';
 import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { withoutCredentials } from '../../process/proxy-options.js';
 import { takeRejection } from './sdk-warnings.js';
 import type { Rejection } from './sdk-warnings.js';
 
@@ -79,5 +80,5 @@ export class ExportQueue implements SpanProcessor {
 
 /** The error of a host with several addresses has a code but no message. */
 function reasonOf(error: NodeJS.ErrnoException | undefined): string {
-  return error?.message === '' ? String(error.code) : (error?.message ?? 'the export failed');
+  return error?.message === '' ? String(error.code) : withoutCredentials(error?.message ?? 'the export failed');
 }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig } from '@smithy/core/config';
 import { parseUrl } from '../../../../src/lib/url.js';
+import { proxyOptions } from '../../../../src/process/proxy-options.js';
 import { explainCredentialsError, explainS3Error } from './s3-errors.js';
 
 export interface S3Flags {
@@ -10,6 +11,9 @@ export interface S3Flags {
 }
 
 const connectMsMax = 10_000;
+
+/** Shorter, so that the error names a silent proxy. */
+const tunnelMsMax = connectMsMax / 2;
 
 /**
  * Credentials come from the SDK's default chain: variables, `~/.aws`, web identity, and container or instance roles. The errors of
@@ -33,12 +37,12 @@ export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags, idleMsMax = 
     // Many S3-compatible servers reject the SDK's CRC headers. Parts carry an MD5, and a backup has its own SHA-256.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
-    // The SDK would send parts from 2 MiB on through an agent of its own, which lacks the CA below.
+    // The SDK would send parts from 2 MiB on through an agent of its own, which lacks the proxy and the CA below.
     expectContinueHeader: false,
     requestHandler: {
       connectionTimeout: connectMsMax,
       socketTimeout: idleMsMax,
-      httpsAgent: caFile === undefined ? {} : { ca: readFileSync(caFile) },
+      httpsAgent: { ...proxyOptions(tunnelMsMax), ...(caFile !== undefined && { ca: readFileSync(caFile) }) },
     },
   });
   client.middlewareStack.add(

@@ -1,4 +1,5 @@
 import { S3ServiceException } from '@aws-sdk/client-s3';
+import { withoutCredentials } from '../../../../src/process/proxy-options.js';
 
 const remedies: Readonly<Partial<Record<number, string>>> = {
   403: ' Check the credentials, their permissions and AWS_REGION.',
@@ -35,6 +36,9 @@ function explainNetworkError(error: NodeJS.ErrnoException): string {
   if (idleMs !== undefined) {
     return `The transfer with the S3 server stalled for ${Number(idleMs) / 1000}s. ${linkRemedy}`;
   }
+  if (error.code === 'ERR_PROXY_TUNNEL') {
+    return `The proxy did not connect to the S3 server: ${reason}. Check HTTPS_PROXY, or add the server to NO_PROXY.`;
+  }
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE') {
     return `The connection to the S3 server broke off (${error.code}). ${linkRemedy}`;
   }
@@ -49,5 +53,5 @@ function explainNetworkError(error: NodeJS.ErrnoException): string {
 }
 
 function reasonOf({ message, code, name }: NodeJS.ErrnoException): string {
-  return message.replace(/\.$/, '') || (code ?? name);
+  return withoutCredentials(message).replace(/\.$/, '') || (code ?? name);
 }

@@ -1,0 +1,22 @@
+import { globalAgent } from 'node:https';
+
+/** Node.js 20 has no such option. */
+interface ProxyOptions {
+  readonly proxyEnv?: NodeJS.ProcessEnv;
+  readonly timeout?: number;
+}
+
+/**
+ * Lets an HTTPS agent use the proxy that `NODE_USE_ENV_PROXY` or `--use-env-proxy` enables. Node gives that only to its global agent.
+ *
+ * @param tunnelMsMax - How long the proxy may take to open a tunnel. Until then, a request can be neither aborted nor timed out.
+ */
+export function proxyOptions(tunnelMsMax: number): ProxyOptions {
+  const { proxyEnv } = globalAgent.options as ProxyOptions;
+  return proxyEnv === undefined ? {} : { proxyEnv, timeout: tunnelMsMax };
+}
+
+/** Node's errors name a proxy by its whole URL, which can include a password. */
+export function withoutCredentials(message: string): string {
+  return message.replace(/\/\/[^/\s]*@/g, '//');
+}
