@@ -1,6 +1,7 @@
 import type { HeldLock, JobRun, RecordedRun, RunStatus } from '../../../../packages/client/src/index.js';
 import type { JobRecord } from '../../../../packages/client/src/jobs/job-record.js';
 import type { Change } from '../../../../src/api/answers.js';
+import { isRecordWrite } from '../faults/refused-records.js';
 import { driftMax } from '../kernel/simulated-process.js';
 import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
@@ -17,8 +18,8 @@ interface Attempt {
   readonly held: HeldLock;
   readonly dueAt: string;
   readonly startedMs: number;
-  /** When the work ended, and the statuses that may follow from how it did. */
-  end?: { readonly atMs: number; readonly statuses: readonly RunStatus[] };
+  /** When the work ended, the statuses that may follow from how it did, and whether the client had given the lock up. */
+  end?: { readonly atMs: number; readonly statuses: readonly RunStatus[]; readonly isLost: boolean };
   recorded?: RunStatus;
 }
 
@@ -40,7 +41,7 @@ export class JobCheck {
       ['jobResumed', earlier?.recorded === 'interrupted'],
       ['jobRetried', attempt > 1],
       ['jobRepeated', earlier?.end?.statuses.includes('succeeded') === true],
-      ['jobMadeUp', earlier === undefined && program.process.dateMs() - dueAt.getTime() > settledMs],
+      ['jobCaughtUp', earlier === undefined && program.process.dateMs() - dueAt.getTime() > settledMs],
       ['jobTriggered', manual],
     ] as const;
     for (const [situation] of met.filter(([, isMet]) => isMet)) {
@@ -48,7 +49,7 @@ export class JobCheck {
     }
     this.attempts.push(started);
     return (...statuses) => {
-      started.end = { atMs: clock.nowMs, statuses };
+      started.end = { atMs: clock.nowMs, statuses, isLost: held.lost.aborted };
     };
   }
 
@@ -71,11 +72,16 @@ export class JobCheck {
     }
   }
 
-  private recordOutcome(name: string, { status, host, dueAt }: RecordedRun): void {
+  private recordOutcome(name: string, { status, host, dueAt, error }: RecordedRun): void {
     const attempt = this.attempts.findLast(({ held }) => held.name === name);
-    if (status !== 'running' && attempt?.program.name === host && attempt.dueAt === dueAt) {
-      attempt.recorded ??= status;
+    if (status === 'running' || attempt?.program.name !== host || attempt.dueAt !== dueAt) {
+      return;
     }
+    const isByOther = error?.startsWith('The replica crashed') === true;
+    if (!isByOther && attempt.recorded === undefined && attempt.end?.isLost === true) {
+      this.world.report.count('jobRecordedAfterLoss');
+    }
+    attempt.recorded ??= isByOther ? 'running' : status;
   }
 
   /** Requires that the store has the outcome of each attempt of a replica. Call it when the job has ended there, or at the end. */
@@ -83,13 +89,13 @@ export class JobCheck {
     const { clock, report, resetMs } = this.world;
     const own = this.attempts.filter((each) => each.program === program && each.held.name === name);
     for (const { held, dueAt, startedMs, end, recorded = 'running' } of own) {
-      if (end === undefined || end.statuses.includes(recorded) || held.lost.aborted || resetMs >= startedMs) {
+      if (end === undefined || end.statuses.includes(recorded) || resetMs >= startedMs) {
         continue;
       }
       const isExcused = hasEnded
         ? held === own.at(-1)?.held && couldNotRecord(program, end.atMs)
         : clock.nowMs - end.atMs < settledMs;
-      if (!isExcused) {
+      if (!isExcused && !hasThrownAfterLoss(held, end.statuses) && !wasRefused(program, held, end.atMs)) {
         const expected = end.statuses.join(' or ');
         report.violate('job', `${name} at ${dueAt} is ${recorded} after ${program.name}, not ${expected}`);
       }
@@ -136,6 +142,23 @@ function mayFollow(last: RecordedRun, run: RecordedRun | null): boolean {
   }
   const isInOrder = run.attempt === last.attempt + Number(last.status === 'retrying') && run.attempt <= attemptsMax;
   return unfinished.includes(last.status) && isInOrder && (run.status !== 'failed' || run.attempt === attemptsMax);
+}
+
+/** The next holder counts that attempt as failed. */
+function hasThrownAfterLoss(held: HeldLock, statuses: readonly RunStatus[]): boolean {
+  return held.lost.aborted && !statuses.includes('succeeded');
+}
+
+/** Whether the store had passed the lock on, or the outcome was refused for good or for as long as the lock's TTL. */
+function wasRefused({ transport }: Program, { fence, ttlMs }: HeldLock, sinceMs: number): boolean {
+  const writes = transport
+    .exchangesSince(sinceMs)
+    .filter(({ request }) => isRecordWrite(request) && request.path.endsWith(`fence=${fence}`));
+  const timesMs = writes.filter(({ status }) => [401, 403, 404].includes(status ?? 0)).map(({ endedMs }) => endedMs);
+  return (
+    writes.some(({ status, isRefusedForGood }) => status === 412 || isRefusedForGood) ||
+    Math.max(...timesMs) - Math.min(...timesMs) >= ttlMs * (1 - driftMax)
+  );
 }
 
 /** Whether a replica that has shut down had its write refused, or had waited for it as long as for a call. */

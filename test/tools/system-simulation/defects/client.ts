@@ -6,6 +6,20 @@ const batching = `${client}/requests/batching`;
 
 export const clientDefects: readonly Defect[] = [
   {
+    name: 'refused-branch-is-final',
+    bug: 'a transaction denies its effect after a refusal that holds only for one of its branches',
+    edits: [
+      {
+        file: `${client}/requests/outcome.ts`,
+        before: "LEASE_NOT_FOUND: ['key']",
+        after: "LEASE_NOT_FOUND: ['key', 'txn']",
+      },
+    ],
+    check: 'outcome',
+    workload: 'transfers',
+    faults: ['outage', 'freezeNode', 'lateBytes'],
+  },
+  {
     name: 'silent-release',
     bug: 'a lock is released without aborting its signal',
     edits: [

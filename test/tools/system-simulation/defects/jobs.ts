@@ -14,7 +14,7 @@ export const jobDefects: readonly Defect[] = [
   },
   {
     name: 'missed-run-dropped',
-    bug: 'a run that was due while no replica reached the store is not made up',
+    bug: 'a run that was due while no replica reached the store is not caught up',
     edits: [
       {
         file: `${jobs}/job-rules.ts`,
@@ -35,13 +35,49 @@ export const jobDefects: readonly Defect[] = [
     faults: ['narrowToken', 'lateToken'],
   },
   {
+    name: 'half-an-emoji',
+    bug: 'the record has an error message that the store refuses',
+    edits: [{ file: `${jobs}/job-record.ts`, before: "given.replace(/\\p{Surrogate}/gu, '\\uFFFD')", after: 'given' }],
+    check: 'job',
+    workload: 'jobs',
+    faults: ['deployment'],
+  },
+  {
+    name: 'refused-record-repeated',
+    bug: 'a replica keeps the lock and repeats a write that is refused for good',
+    edits: [
+      {
+        file: `${jobs}/job-term.ts`,
+        before: '!limit.allows(error)',
+        after: 'error?.status === undefined || error.status === 412',
+      },
+    ],
+    check: 'job',
+    workload: 'jobs',
+    faults: ['refuseRecords'],
+  },
+  {
+    name: 'success-dropped-with-lock',
+    bug: 'a replica that has given its lock up does not try to record its success',
+    edits: [
+      {
+        file: `${jobs}/job-term.ts`,
+        before: 'this.retry(() => this.write(writer, record))',
+        after: 'this.retry(() => this.write(this.held, record), this.held.lost)',
+      },
+    ],
+    check: 'job',
+    workload: 'jobs',
+    faults: ['outage'],
+  },
+  {
     name: 'permit-before-own-ticket',
     bug: 'a waiter decides by a copy that does not have its ticket yet',
     edits: [
       {
         file: `${locking}/ticket-queue.ts`,
-        before: 'this.update(this.tickets);',
-        after: 'if (this.tickets.indexOf(ticket) < limit) start();',
+        before: '      });\n      this.startTurns();',
+        after: '});\nif (this.tickets.indexOf(ticket) < limit) start();',
       },
     ],
     check: 'semaphore',

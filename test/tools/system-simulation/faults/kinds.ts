@@ -19,6 +19,7 @@ export const programFaultKinds = [
   'editInstance',
   'loseStore',
   'deployment',
+  'refuseRecords',
 ] as const;
 
 export const nodeFaultKinds = [

@@ -5,6 +5,7 @@ import { tasksOf } from '../program/tasks.js';
 import { rotatedTokenNames, tokenNames } from '../traffic/tokens.js';
 import type { World } from '../world.js';
 import type { ProgramFaultKind } from './kinds.js';
+import { refuseRecords } from './refused-records.js';
 import { delayMsMax, requestFaults } from './request-faults.js';
 
 /** These count themselves, if they find something to hit. */
@@ -14,6 +15,7 @@ const conditionalKinds: readonly ProgramFaultKind[] = [
   'removeLock',
   'lateToken',
   'editInstance',
+  'refuseRecords',
 ];
 
 /** Longer than every idempotency record of a write with the default timeout. */
@@ -105,6 +107,7 @@ export class ProgramFaults {
       editInstance: administrator.editInstance.bind(administrator),
       loseStore: () => this.loseStore(dice),
       deployment: () => (dice.chance(0.5) ? this.replaceInTurn(dice) : this.replaceAll(durations.draw(dice))),
+      refuseRecords: () => (this.world.workload === 'jobs' ? refuseRecords(program, dice) : undefined),
     };
   }
 

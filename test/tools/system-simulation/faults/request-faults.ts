@@ -47,7 +47,11 @@ export function spoil(world: World, departure: Departure): void {
   } else if (fault === 'cutRequest' || fault === 'refuseConnection') {
     endpoint.cut();
   } else if (fault === 'proxyRefusal') {
-    respondAsProxy(world, endpoint, [401, 403, 404, 404, 408, 429, 502, 503]);
+    respondAsProxy(
+      world,
+      endpoint,
+      exchange.isRefusedForGood ? [400, 403, 413] : [401, 403, 404, 404, 408, 429, 502, 503],
+    );
   } else if (fault === 'duplicateRequest') {
     lateRequests.duplicate(departure);
   } else if (fault === 'delayRequest') {

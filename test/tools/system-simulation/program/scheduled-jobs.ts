@@ -3,11 +3,10 @@ import { onAbort } from '../../../../packages/client/src/lifetime/signals.js';
 import { attemptsMax } from '../checks/job-check.js';
 import type { World } from '../world.js';
 import type { Program } from './program.js';
+import { drawThrown } from './thrown-values.js';
 
 /** The schedules of a run, which all its programs share. */
 const schedulesOf = new WeakMap<World, Readonly<Record<string, string>>>();
-
-class JobError extends Error {}
 
 /** Schedules a frequent job, and a daily one that is due once during the faults. Now and then it requests a manual run. */
 export function startScheduledJobs(program: Program): void {
@@ -21,15 +20,21 @@ export function startScheduledJobs(program: Program): void {
   schedulesOf.set(world, schedules);
   for (const [name, cron] of Object.entries(schedules)) {
     const signal = program.signal();
+    const thrown = new Set<unknown>();
     const onError = (error: unknown): void => {
-      if (!(error instanceof JobError || error instanceof world.client.RaftdbError)) {
+      if (!(thrown.has(error) || error instanceof world.client.RaftdbError)) {
         world.report.crash(error);
       }
     };
     const ttl = dice.pick(['6s', '12s']);
     const options = { cron, timeZone: 'UTC', attempts: attemptsMax, retryMs: 2000, ttl, value: program.name };
     void program.spawn(async () => {
-      await client.schedule(name, { ...options, signal, onError }, (held, run) => work(program, held, run));
+      await client.schedule(name, { ...options, signal, onError }, (held, run) =>
+        work(program, held, run).catch((error: unknown) => {
+          thrown.add(error);
+          throw error;
+        }),
+      );
       if (program.isRunning) {
         world.report.violate('recovery', `the job ${name} of ${program.name} has ended`);
       }
@@ -61,7 +66,7 @@ async function work(program: Program, held: HeldLock, run: JobRun): Promise<void
   }
   if (!world.isQuiet && !held.signal.aborted && dice.chance(0.25)) {
     end('retrying', 'failed');
-    throw new JobError('The job has failed.');
+    throw drawThrown(dice);
   }
   end('succeeded');
   program.onJobDone?.();

@@ -1,4 +1,5 @@
 import type { Workload } from '../run.js';
+import { startBranches } from './branches.js';
 import { startBursts } from './bursts.js';
 import { startCarelessHolder } from './careless-holder.js';
 import { startConfiguration } from './configuration.js';
@@ -20,7 +21,7 @@ export const tasksOf: Readonly<Record<Workload, readonly ((program: Program) => 
   mixed: [startWriting, startReading, startJobs, startBursts],
   bursts: [startWriting, startBursts],
   services: [startWriting, startRegistry, startConfiguration, startCounters, startSeries],
-  transfers: [startWriting, startTransfers, startCarelessHolder],
+  transfers: [startWriting, startTransfers, startBranches, startCarelessHolder],
   failover: [startFailover],
   jobs: [startWriting, startScheduledJobs],
   semaphore: [startWriting, startPermits],

@@ -29,6 +29,8 @@ export class Exchange {
   fault: RequestFault | null = null;
   /** Whether a fault was aimed at it, or has broken its connection. */
   isHit = false;
+  /** Whether the fault `refuseRecords` has hit it. */
+  isRefusedForGood = false;
   /** The longest time that it can have taken to reach the log. */
   requestDelayMs = 0;
 

@@ -5,6 +5,7 @@ import type { Endpoint } from '../kernel/endpoint.js';
 import type { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
 import { Exchange } from './exchange.js';
+import type { ServerRequest } from './exchange.js';
 import { isBatch, operationsIn } from './operations.js';
 import { idHeader } from './traffic.js';
 
@@ -20,6 +21,8 @@ export class ObservedTransport implements Transport {
   onUnclearWrite: (() => void) | undefined;
   /** Called when a batch of writes under a lock leaves. `cut` resets its connection. */
   onBatchUnderLock: ((cut: () => void) => void) | undefined;
+  /** Names who refuses a request for good, if anybody does. */
+  refuserOf: ((request: ServerRequest) => 'node' | 'proxy' | null) | undefined;
   private readonly real: Transport;
   private readonly exchanges: Exchange[] = [];
   private isClosed = false;
@@ -56,7 +59,11 @@ export class ObservedTransport implements Transport {
     const id = `${this.process.name}#${this.exchanges.length}`;
     const request = { ...given, headers: { ...given.headers, [idHeader]: id } };
     const exchange = this.record(id, request);
-    const sent = kernel.within(this.process, () => this.real.send(request));
+    const refuser = this.refuserOf?.(exchange.request) ?? null;
+    exchange.isRefusedForGood = refuser !== null;
+    exchange.fault = refuser === 'proxy' ? 'proxyRefusal' : exchange.fault;
+    const body = refuser === 'node' ? '{"then":"invalid"}' : request.body;
+    const sent = kernel.within(this.process, () => this.real.send({ ...request, body }));
     for (const endpoint of this.endpoints.filter(({ outbound }) => outbound.onWrite === null)) {
       endpoint.outbound.onWrite = this.intercept.bind(this, endpoint);
       if (exchange.fault === 'refuseConnection') {
