@@ -36,8 +36,8 @@ export function testClientCuts(outcomes: Readonly<Record<string, readonly string
     const child = fork(program, [`${scheme}://${proxy.address}`, testbed.caFile], { execArgv: [] });
     testbed.defer(() => child.kill('SIGKILL'));
     const exit = once(child, 'exit').then(([code, signal]) => [`exit ${String(code ?? signal)}`]);
-    const run = async (): Promise<unknown> => {
-      child.send(operation);
+    const run = async (message = operation): Promise<unknown> => {
+      child.send(message);
       return (await Promise.race([once(child, 'message'), exit]))[0];
     };
 
@@ -46,8 +46,9 @@ export function testClientCuts(outcomes: Readonly<Record<string, readonly string
       expect(allowed).toContain(await run());
     }, stride);
 
+    // A probe, such as that for batches, can be retried after its call has ended. It leaves an intact connection in the pool.
+    await until(async () => (await run('busy')) === false, 'the client is idle');
     await until(async () => {
-      // A probe that was still connecting leaves an intact connection in the pool.
       proxy.cutAll('close');
       return (await openConnections(child.pid)) === 0;
     }, 'the client has no connections');

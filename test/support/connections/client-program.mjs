@@ -1,6 +1,7 @@
 /**
  * An application of the built client, without a handler for uncaught errors. It runs the operation that each message names, and replies
- * with `done` or the code of the error. It never closes a client, because that would hide a leaked socket.
+ * with `done` or the code of the error. To `busy`, it replies whether a client is still at work.
+ * It never closes a client, because that would hide a leaked socket.
  */
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -34,6 +35,11 @@ const operations = {
 };
 
 process.on('message', (name) => {
+  if (name === 'busy') {
+    // Each request and each pause before a retry has a timer.
+    process.send(process.getActiveResourcesInfo().includes('Timeout'));
+    return;
+  }
   operations[name](new RaftdbClient({ endpoints, tls, timeoutMs: 90_000 })).then(
     () => process.send('done'),
     (error) => process.send(error.code ?? error.stack),
