@@ -13,7 +13,7 @@ import { Bootstrap } from './bootstrap/bootstrap.js';
 import { joinCluster } from './joining/joiner.js';
 import { MembersFile } from './removal/members-file.js';
 
-/** Makes a node a member: it resumes from its data, bootstraps a cluster, or joins one through `-join`. */
+/** Makes a node a member: it resumes from its data, bootstraps a cluster, or joins one through `--join`. */
 @Injectable()
 export class ClusterStartup {
   private readonly logger = new Logger('Node');
@@ -43,7 +43,7 @@ export class ClusterStartup {
     const { join, bootstrapExpect, rootTokenFile } = this.settings;
     if (await this.replica.resume(securingCommands(rootTokenFile))) {
       if (join.length > 0) {
-        this.logger.log('this node has data and belongs to a cluster: -join is ignored');
+        this.logger.log('this node has data and belongs to a cluster: --join is ignored');
       }
       void this.updateAddresses();
     } else if (join.length === 0) {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { formatAddress } from '../lib/address.js';
 import { readCertificates } from '../tls/certificates.js';
 import { CertificateError } from '../tls/read-pem.js';
 import { exitCodeOf } from './exit-codes.js';
@@ -59,9 +60,9 @@ export async function makeCertificates({ hosts, folder }: CertificatesRequest): 
   const [first = ''] = hosts;
   return [
     `Each folder in ${folder} has the certificate of one host, for ${certificateDays} days. Copy it to that host, and start the node with`,
-    `  raftd -tls-dir ${join(folder, first)} ...`,
+    `  raftd --tls-dir ${join(folder, first)} ...`,
     `Clients verify the nodes with ${join(folder, 'ca.crt')}:`,
-    `  curl --cacert ${join(folder, 'ca.crt')} https://${first}:8091/livez`,
+    `  curl --cacert ${join(folder, 'ca.crt')} https://${formatAddress({ host: first, port: 8091 })}/livez`,
     `Keep ${join(folder, 'ca.key')} off the nodes: anyone who has it can join the cluster.`,
     '',
   ].join('\n');

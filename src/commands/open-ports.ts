@@ -51,7 +51,7 @@ export async function openPorts(app: NestFastifyApplication, settings: Settings,
   }
   if (await isUnreachable(settings)) {
     logger.warn(
-      'this node advertises a loopback address but joins members on other machines, which cannot reach it: set -haddr and -raddr',
+      'this node advertises a loopback address but joins members on other machines, which cannot reach it: set --haddr and --raddr',
     );
   }
   logger.log(`listening: HTTP on ${shownPlan(http)}, peers on ${shownPlan(peers)}`);
@@ -82,11 +82,11 @@ async function listenFurther({ hosts, port }: ListenPlan, server: Parameters<typ
 type Port = Parameters<typeof orListenError>[0] & Parameters<typeof planListening>[0];
 
 function httpPort({ httpBind: bind, haddr: advertised }: Settings): Port {
-  return { what: 'HTTP', ...bindAddress(bind, advertised), settings: '-haddr and -http-bind', bind, advertised };
+  return { what: 'HTTP', ...bindAddress(bind, advertised), settings: '--haddr and --http-bind', bind, advertised };
 }
 
 function peerPort({ raftBind: bind, raddr: advertised }: Settings): Port {
-  return { what: 'peers', ...bindAddress(bind, advertised), settings: '-raddr and -raft-bind', bind, advertised };
+  return { what: 'peers', ...bindAddress(bind, advertised), settings: '--raddr and --raft-bind', bind, advertised };
 }
 
 /** Whether members on other machines would have to dial a name that means the machine that uses it. */

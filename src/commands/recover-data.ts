@@ -35,7 +35,7 @@ export async function recoverData(request: RecoverRequest, settings: Settings): 
     );
     const awaited = others.length === 0 ? 'other nodes' : others.map(({ id }) => id).join(', ');
     logger.log(
-      `start it with its own flags; let ${awaited} join with empty disks, -join ${self.httpAddr}. Data of the former epoch are refused`,
+      `start it with its own flags; let ${awaited} join with empty disks, --join ${self.httpAddr}. Data of the former epoch are refused`,
     );
   });
 }

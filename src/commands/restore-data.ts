@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Logger } from '@nestjs/common';
+import { counted } from '../lib/counted.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
 import { leftOutText, refusalTexts, RestoreSteps } from '../services/backup/restore-steps.js';
 import type { RestoreRequest } from '../config/reading/offline-commands.js';
@@ -42,7 +43,7 @@ export async function restoreData(request: RestoreRequest, settings: Settings): 
     }
     const clusterId = await writeData(store, settings);
     logger.log(
-      `${store.peek().keyspace.keyCount} keys at revision ${store.revision()} are the data of ${settings.id}${leftOutText(steps.leftOut)}`,
+      `${settings.id} has ${counted(store.peek().keyspace.keyCount, 'key')} at revision ${store.revision()}${leftOutText(steps.leftOut)}`,
     );
     if (settings.rootTokenFile === null) {
       logger.warn('anyone can read and write these keys, unless the node has --root-token-file at its first start');

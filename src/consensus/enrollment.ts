@@ -126,7 +126,7 @@ export class Enrollment {
 function bootstrapRefusal(nodeId: string, greeting: ForeignGreeting): string {
   return (
     `cluster ${greeting.clusterId} lists ${nodeId} with other data and its member ${greeting.fromNodeId} is calling: ` +
-    `this node does not bootstrap a second cluster. Start it with -join ADDRESS of a member, after POST /join with ` +
+    `this node does not bootstrap a second cluster. Start it with --join ADDRESS of a member, after POST /join with ` +
     `"replace": true or under a new id.`
   );
 }

@@ -43,10 +43,10 @@ export async function planListening(
   }
   const seen = `${host} is ${addresses.join(' and ')} on this machine`;
   if (isNameOf(machine, host)) {
-    const text = `${seen}, and is its host name: the node listens on all interfaces so that others can reach it; -http-bind and -raft-bind override this`;
+    const text = `${seen}, and is its host name: the node listens on all interfaces so that others can reach it; --http-bind and --raft-bind override this`;
     return { hosts: ['0.0.0.0', '::'], port, note: { level: 'log', text } };
   }
-  const text = `${seen}: the node listens only there, and no other machine reaches it; -http-bind 0.0.0.0 and -raft-bind 0.0.0.0 open it`;
+  const text = `${seen}: the node listens only there, and no other machine reaches it; --http-bind 0.0.0.0 and --raft-bind 0.0.0.0 open it`;
   return { hosts: addresses, port, note: { level: 'warn', text } };
 }
 

@@ -74,6 +74,10 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
           process.stderr.write(`No node is responding: ${[...failed].join(', ')}. Retrying.\n`);
         }
       }
+      if (status !== null && failed.size === endpoints.split(',').length) {
+        failed.clear();
+        process.stderr.write(`${endpoint} is responding again.\n`);
+      }
     },
     token,
     tls: hasTls ? tls : undefined,

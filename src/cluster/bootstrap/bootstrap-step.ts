@@ -90,7 +90,7 @@ function asInitialMember({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerRep
 
 function countProblem(count: number, expect: number): string | null {
   if (count < expect) {
-    return `${count} of ${expect} nodes respond`;
+    return `${count} of ${expect} nodes respond${count === 1 ? 's' : ''}`;
   }
   return count > expect ? `${count} empty nodes respond, but ${expect} are to bootstrap the cluster` : null;
 }

@@ -9,7 +9,7 @@ const REDIRECTS_MAX = 4;
 
 /** Members of an earlier version name the field of the API, but the operator of a node types a flag. */
 const replaceField = '"replace": true';
-const replaceFlagAdvice = ' On a joining node, use the flag -replace.';
+const replaceFlagAdvice = ' On a joining node, use the flag --replace.';
 
 /** The body of a node's own `POST /join`. */
 export interface JoiningNode {

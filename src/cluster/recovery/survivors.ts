@@ -1,6 +1,7 @@
 import { exclusionWords } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { isLaterEpoch } from '../../lib/cluster-epoch.js';
+import { counted } from '../../lib/counted.js';
 import type { MemberStatus } from '../dto/member-views.dto.js';
 import { formatTicket } from './recovery-ticket.js';
 import type { RecoveryView } from './recovery.dto.js';
@@ -90,7 +91,7 @@ export function reasonAgainst({ status, members, voters, quorum }: Findings): st
     return 'There is a leader: nothing is lost.';
   }
   if (voters >= quorum) {
-    return `${voters} voters respond, and ${quorum} are a majority: nothing is lost. Either they elect a leader in a moment, or they cannot connect to each other at their peer addresses: check their DNS names and the network.`;
+    return `${counted(voters, 'voter responds', 'voters respond')}, and a majority is ${quorum}: nothing is lost. Either they elect a leader in a moment, or they cannot connect to each other at their peer addresses: check their DNS names and the network.`;
   }
   return null;
 }
@@ -118,7 +119,7 @@ export function adviceOn(
     clusterId: status.clusterId ?? '',
   });
   return (
-    `${voters} voters respond, and ${quorum} are a majority. The others may still be running: check their DNS names, their certificates and the network first. ` +
+    `${counted(voters, 'voter responds', 'voters respond')}, and a majority is ${quorum}. The others may still be running: check their DNS names, their certificates and the network first. ` +
     'Bring them back if there is any way. Only if they are permanently lost: ' +
     (takesTicket ? `with the Helm chart, upgrade with --set recovery=${ticket} and wait. Without it, ` : '') +
     `stop all members, and run on the data of ${chosen.id}: raftd recover --keep ${chosen.id}=${chosen.httpAddr} DATA_DIR. ` +

@@ -3,6 +3,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress } from '../../consensus/reports/raft-status.js';
+import { counted } from '../../lib/counted.js';
 import { oneLine } from '../../lib/one-line.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
@@ -75,7 +76,10 @@ export class MemberRemoval implements PeriodicTask {
       return;
     }
     try {
-      await this.act(nextSurplusStep({ status, progress, count }), `the members file asks for ${count} members`);
+      await this.act(
+        nextSurplusStep({ status, progress, count }),
+        `the members file asks for ${counted(count, 'member')}`,
+      );
     } catch (error) {
       const reason = removalProblem(error);
       const text = reason instanceof Error ? reason.message : String(reason);

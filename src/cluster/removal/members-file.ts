@@ -2,6 +2,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { readMountedFile } from '../../files/mounted-files.js';
+import { counted } from '../../lib/counted.js';
 import { oneLine } from '../../lib/one-line.js';
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
@@ -90,7 +91,7 @@ export class MembersFile implements PeriodicTask {
       if (this.current === null) {
         this.warn(`${path} holds ${JSON.stringify(oneLine(text, shownTextMax))} instead of a number of members`);
       } else {
-        this.log.onChange('log', `the members file asks for ${this.current} members`, { subject: 'file' });
+        this.log.onChange('log', `the members file asks for ${counted(this.current, 'member')}`, { subject: 'file' });
       }
     } catch (error) {
       this.current = null;

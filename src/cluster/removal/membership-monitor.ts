@@ -151,9 +151,9 @@ const keptOutText = (nodeId: string): string =>
 
 const exclusionTexts: Readonly<Record<Exclusion, (nodeId: string) => string>> = {
   removed: (nodeId) =>
-    `the cluster has removed ${nodeId}. Stop it; started with -join ADDRESS of a member it sets its data aside and joins as a new instance.`,
+    `the cluster has removed ${nodeId}. Stop it; started with --join ADDRESS of a member it sets its data aside and joins as a new instance.`,
   leftBehind: (nodeId) =>
-    `the cluster was recovered from the data of another member, and the data of ${nodeId} belong to the previous epoch. Stop it, set its data aside, and start it with -join ADDRESS of a member.`,
+    `the cluster was recovered from the data of another member, and the data of ${nodeId} belong to the previous epoch. Stop it, set its data aside, and start it with --join ADDRESS of a member.`,
   replaced: (nodeId) =>
     `the cluster knows ${nodeId} as another instance, which has replaced it. Stop it; its data are obsolete.`,
 };

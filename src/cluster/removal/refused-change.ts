@@ -35,8 +35,8 @@ function conflictDetail(request: JoinBody, configuration: Configuration): string
   const isNode = request.instanceId !== null;
   const others = configuration.members.filter(({ id }) => id !== request.id);
   for (const [field, flag] of [
-    ['httpAddr', '-haddr'],
-    ['raftAddr', '-raddr'],
+    ['httpAddr', '--haddr'],
+    ['raftAddr', '--raddr'],
   ] as const) {
     const owner = others.find((member) => member[field] === request[field]);
     if (owner !== undefined) {
@@ -47,6 +47,6 @@ function conflictDetail(request: JoinBody, configuration: Configuration): string
     return null;
   }
   return isNode
-    ? `A member has this id. If its data is lost, run \`raftctl member replace ${request.id}\` or start it once with -replace. Otherwise use another -id.`
+    ? `A member has this id. If its data is lost, run \`raftctl member replace ${request.id}\` or start it once with --replace. Otherwise use another --id.`
     : 'Another instance has this id. Choose another id or, if that instance is permanently lost, send "replace": true.';
 }

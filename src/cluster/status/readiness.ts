@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { z } from 'zod';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
+import { counted } from '../../lib/counted.js';
 import { MembersFile } from '../removal/members-file.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../consensus/reports/raft-status.js';
@@ -108,9 +109,9 @@ function lagCheck(status: RaftStatus, hasCaughtUp: boolean, lagEntriesMax: numbe
   const { commitIndex, lagEntries, phase, leaderId } = status;
   // If it is not running or has no leader, another check reports the cause.
   const isLate = !hasCaughtUp && phase === 'running' && leaderId !== null;
-  const lag = lagEntries > 0 ? `${lagEntries} entries are not applied yet` : 'catching up';
+  const lag = lagEntries > 0 ? `${counted(lagEntries, 'entry is', 'entries are')} not applied yet` : 'catching up';
   return check('lag', commitIndex > 0 && lagEntries <= lagEntriesMax && !isLate, {
-    ok: `${lagEntries} entries`,
+    ok: counted(lagEntries, 'entry', 'entries'),
     failed: commitIndex === 0 ? 'nothing was received yet' : lag,
   });
 }

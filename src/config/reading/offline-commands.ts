@@ -49,7 +49,7 @@ export function readRestore([command, file, ...flags]: readonly string[]): Comma
     return null;
   }
   if (file === undefined || file.startsWith('-')) {
-    throw new SettingsError('restore takes the file of a backup first: raftd restore FILE -id NAME DATA_DIR');
+    throw new SettingsError('restore takes the file of a backup first: raftd restore FILE --id NAME DATA_DIR');
   }
   const { bump, rest } = takeBump(flags);
   return { request: { file, bump }, args: rest };

@@ -19,7 +19,7 @@ export function divergedState(found: {
   return new CorruptStateError(
     `the state of this node differs from the others: at index ${found.index} its checksum is ${found.ownChecksum}, ` +
       `a majority of the voters has ${found.majorityChecksum}. If this happens again after a restart, replace the node: ` +
-      `set its data aside and start it empty with -join, under a new id, or under this one once POST /join named its ` +
+      `set its data aside and start it empty with --join, under a new id, or under this one once POST /join named its ` +
       `new instance with "replace": true.`,
   );
 }

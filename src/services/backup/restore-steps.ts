@@ -1,4 +1,5 @@
 import { MalformedBytesError } from '../../lib/bytes.js';
+import { counted } from '../../lib/counted.js';
 import type { RestoreCommand, RestoreRefusal } from '../../state-machine/index.js';
 import type { BackupHeader } from './backup-file.js';
 import { BackupReader } from './backup-reader.js';
@@ -128,7 +129,9 @@ export class RestoreSteps {
 
 /** For logs: how many keys a restore left out; empty if none. */
 export function leftOutText(count: number): string {
-  return count === 0 ? '' : `; ${count} keys with a lease or a time to live were left out`;
+  return count === 0
+    ? ''
+    : `; ${counted(count, 'key')} with a lease or a time to live ${count === 1 ? 'was' : 'were'} left out`;
 }
 
 /** Why a step of a restore was refused. The keys stay as they were. */

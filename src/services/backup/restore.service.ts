@@ -9,6 +9,7 @@ import { ConsensusError, OutcomeUnknownError } from '../../consensus/callers/con
 import { withinTime } from '../../consensus/callers/within-time.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
+import { counted } from '../../lib/counted.js';
 import { sizeText } from '../../lib/size-text.js';
 import { AuditLog } from '../auth/audit-log.js';
 import { RevocationMonitor } from '../auth/revocation-monitor.js';
@@ -100,7 +101,9 @@ export class RestoreService {
     try {
       const did = { action: 'restore', on: {} };
       const revision = await this.audit.during(context, did, () => this.run(context, steps, upload));
-      this.logger.log(`${steps.keyCount} keys were restored, the revision is ${revision}${leftOutText(steps.leftOut)}`);
+      this.logger.log(
+        `${counted(steps.keyCount, 'key was', 'keys were')} restored, the revision is ${revision}${leftOutText(steps.leftOut)}`,
+      );
       return { revision, keys: steps.keyCount, leftOut: steps.leftOut };
     } catch (error) {
       if (steps.hasBegun) {

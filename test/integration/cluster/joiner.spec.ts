@@ -156,7 +156,7 @@ describe('joining', () => {
   test('the flag is named where a member of an earlier version names the field', async () => {
     const detail = 'The id is taken. Take another one, or send "replace": true.';
     const { result } = start((await member(problem(409, 'CONFLICT', detail))).address);
-    await expect(result).rejects.toThrow(`CONFLICT: ${detail} On a joining node, use the flag -replace.`);
+    await expect(result).rejects.toThrow(`CONFLICT: ${detail} On a joining node, use the flag --replace.`);
   });
 
   test('the signal ends an attempt that gets no answer', async () => {

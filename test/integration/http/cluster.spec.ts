@@ -221,11 +221,11 @@ describe('POST /join', () => {
     [
       'an id that another instance has',
       { id: 'n3' },
-      'run `raftctl member replace n3` or start it once with -replace',
+      'run `raftctl member replace n3` or start it once with --replace',
       'send "replace": true',
     ],
-    ['the HTTP address of a member', { httpAddr: 'n3.test:8091' }, '-haddr is the address of n3', 'httpAddr is the'],
-    ['the peer address of a member', { raftAddr: 'n3.test:8091' }, '-raddr is the address of n3', 'raftAddr is the'],
+    ['the HTTP address of a member', { httpAddr: 'n3.test:8091' }, '--haddr is the address of n3', 'httpAddr is the'],
+    ['the peer address of a member', { raftAddr: 'n3.test:8091' }, '--raddr is the address of n3', 'raftAddr is the'],
   ])('%s is refused in a few words: flags for a node, fields for others', async (_what, changes, flags, fields) => {
     http.raft.configuration = new Configuration([http.raft.self, member('n3')]);
     http.raft.failOnChange = new MembershipConflictError('contradiction');

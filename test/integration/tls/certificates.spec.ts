@@ -142,6 +142,12 @@ describe('raftd certs', () => {
     expect(own.subjectAltName).toBe('DNS:localhost, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1');
   });
 
+  it('prints a URL with brackets for an IPv6 address', async () => {
+    expect(await makeCertificates({ hosts: ['::1'], folder: join(folder, 'ipv6') })).toContain(
+      'https://[::1]:8091/livez',
+    );
+  });
+
   it.each<[string, readonly string[], RegExp]>([
     ['an authority without its key', ['ca.crt'], /ca\.crt exists without ca\.key/],
     ['a key without its authority', ['ca.key'], /ca\.key exists without ca\.crt/],

@@ -73,7 +73,7 @@ describe('a node whose data were changed while it stood still', () => {
   }
 
   const advice =
-    'replace this node: stop it, set its data directory or schema aside and start it once with -join and -replace';
+    'replace this node: stop it, set its data directory or schema aside and start it once with --join and --replace';
 
   it('ends with 5 where an entry is damaged, and says what to do', async () => {
     await change('log.db', 'UPDATE log_batch SET checksum = checksum + 1');

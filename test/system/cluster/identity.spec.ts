@@ -59,14 +59,14 @@ describe('a second process under the id of a member', () => {
     const second = await elsewhere('node03', 'second');
     second.start('-join', address());
     expect(await second.exited()).toBe(6);
-    expect(await logOf(second)).toContain('start it once with -replace');
+    expect(await logOf(second)).toContain('start it once with --replace');
     expect(await cluster.view(first)).toMatchObject({ term });
     await cluster.node('node03').ready();
   });
 });
 
 describe('a member whose disk was wiped', () => {
-  it('is refused under its old id, and comes in again with -replace while the others serve', async () => {
+  it('is refused under its old id, and comes in again with --replace while the others serve', async () => {
     const node = cluster.node('node03');
     const before = await memberOf(cluster.node('node01'), 'node03');
     await node.stop('SIGKILL');

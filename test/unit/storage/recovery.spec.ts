@@ -56,6 +56,6 @@ describe('a snapshot that cannot be loaded', () => {
     expect(exitCode).toBe(exitCodes.dataRefused);
     expect(line).toContain(`the snapshot at entry 3 cannot be loaded`);
     expect(line).toContain(words);
-    expect(line).toMatch(/; replace this node: stop it, .*start it once with -join and -replace$/);
+    expect(line).toMatch(/; replace this node: stop it, .*start it once with --join and --replace$/);
   });
 });

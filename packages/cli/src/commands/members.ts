@@ -8,7 +8,7 @@ export function addMemberCommands(program: Command): void {
   const member = program
     .command('member')
     .alias('members')
-    .description('manage cluster members; to add one, start it with raftd -join');
+    .description('manage cluster members; to add one, start it with raftd --join');
   member
     .command('list', { isDefault: true })
     .alias('ls')
@@ -54,7 +54,7 @@ export function addMemberCommands(program: Command): void {
         }
         const { httpAddr, raftAddr } = former;
         const answer = await client.request('POST', '/join', { body: { id, httpAddr, raftAddr, replace: true } });
-        await output.result(answer, () => `${id} can now rejoin. Start it with an empty disk and -join.`);
+        await output.result(answer, () => `${id} can now rejoin. Start it with an empty disk and --join.`);
       }),
     );
 }

@@ -115,8 +115,8 @@ function verdictOf(
   }
   const risk =
     members.length === 1
-      ? 'its only node holds the only copy of the data. Add nodes with `raftd -join`.'
-      : 'one more node failure would stop writes. Repair unreachable nodes, or add nodes with `raftd -join`.';
+      ? 'its only node holds the only copy of the data. Add nodes with `raftd --join`.'
+      : 'one more node failure would stop writes. Repair unreachable nodes, or add nodes with `raftd --join`.';
   return ['yellow', `The cluster works, but ${risk}`];
 }
 
@@ -134,7 +134,7 @@ function quotaLines({ quota }: Cluster): readonly string[] {
 function bootstrapText({ nodeId, expect, sees }: BootstrapReport): string {
   const seen = sees.map((each) => each.split(' ')[0]).join(', ');
   return expect === 0
-    ? `${nodeId} is not a member yet. It is trying to join through its -join addresses.`
+    ? `${nodeId} is not a member yet. It is trying to join through its --join addresses.`
     : `${nodeId} is waiting to bootstrap a cluster of ${expect} nodes. It sees ${seen || 'none'}: start the others. If they run, check DNS and the network.`;
 }
 

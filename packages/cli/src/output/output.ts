@@ -53,10 +53,7 @@ export async function write(text: string | Uint8Array): Promise<void> {
   });
 }
 
-/** `1 key`, `2 keys`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
+export { counted } from '../../../../src/lib/counted.js';
 
 export function seconds(ms: number): string {
   return `${Math.round(ms / 1000)}s`;

@@ -1,7 +1,7 @@
 const exact = new Intl.NumberFormat('en');
 const rounded = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
-const dateTime = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' });
+const dateTime = new Intl.DateTimeFormat('en', { dateStyle: 'medium', timeStyle: 'long', hourCycle: 'h23' });
 
 /** Stands for a figure that is not known. */
 export const unknown = '–';
@@ -51,7 +51,7 @@ export function formatDuration(ms: number | null): string {
     .join(' ');
 }
 
-/** In the browser's time zone. */
+/** In the browser's time zone, which it names. */
 export function formatTime(time: string | number): string {
   return dateTime.format(new Date(time));
 }

@@ -131,7 +131,7 @@ export class ClusterController {
   @ApiOperation({
     summary: 'Remove a member',
     description:
-      'Refused if the remaining voters would have no healthy majority. A leader that is to be removed transfers leadership first. The removed node reports its removal; stop it, or start it with `-join` to add it as a new instance.',
+      'Refused if the remaining voters would have no healthy majority. A leader that is to be removed transfers leadership first. The removed node reports its removal; stop it, or start it with `--join` to add it as a new instance.',
   })
   @ApiParam({ name: 'id', description: 'ID of the member.', schema: { type: 'string', example: 'retired-node' } })
   @ApiTimeout()
