@@ -118,7 +118,9 @@ export class Reader extends Writer {
   async *list<Value = unknown>(prefix = '', options: ListOptions = {}): AsyncGenerator<Item<Value>, void> {
     checkOptions('list', options, listNames);
     for await (const { items } of this.pages<Value>(prefix, options)) {
-      yield* this.whileWanted(items, options);
+      for (const item of this.whileWanted(items, options)) {
+        yield item;
+      }
     }
   }
 
@@ -132,7 +134,9 @@ export class Reader extends Writer {
   ): AsyncGenerator<Item<Value> | Folder, void> {
     checkOptions('children', options, [...listNames, 'delimiter']);
     for await (const page of this.pages<Value>(prefix, { ...options, delimiter: options.delimiter ?? '/' })) {
-      yield* this.whileWanted(entriesOf(page), options);
+      for (const entry of this.whileWanted(entriesOf(page), options)) {
+        yield entry;
+      }
     }
   }
 
@@ -165,7 +169,9 @@ export class Reader extends Writer {
       const read = (path = pathOf(full), named?: string): Promise<History<Value>> =>
         this.read(path + readQuery(options, { key: named, history: true, before, limit: options.pageSize }), options);
       const page = await (survivesInPath(full) ? read() : withFallback(read('/key/', full), read));
-      yield* this.whileWanted(page.changes, options);
+      for (const change of this.whileWanted(page.changes, options)) {
+        yield change;
+      }
       if (page.next === null) {
         return;
       }
@@ -198,15 +204,19 @@ export class Reader extends Writer {
     do {
       const query = readQuery(options, { prefix: keyNames.fullPrefix(prefix), after, limit: options.pageSize });
       const page = await this.read<LockPage<Value>>(`/lock${query}`, options);
-      yield* this.whileWanted(
-        page.locks.map((lock) => keyNames.relativeHolder(lock)),
-        options,
-      );
+      for (const lock of this.whileWanted(page.locks, options)) {
+        yield keyNames.relativeHolder(lock);
+      }
       after = page.next ?? undefined;
     } while (after !== undefined);
   }
 
-  /** The items of a page, as long as the caller's signal and the client allow. @throws The reason why they do not. */
+  /**
+   * The items of a page, as long as the caller's signal and the client allow. Yield them in a loop: `yield*` takes so many microtasks
+   * that an item could arrive after `close()` has resolved.
+   *
+   * @throws The reason of the signal or the client.
+   */
   private *whileWanted<Entry>(entries: readonly Entry[], { signal }: CallOptions): Generator<Entry, void> {
     for (const entry of entries) {
       signal?.throwIfAborted();
