@@ -36,7 +36,7 @@ export class Deployment {
   wanted: readonly Machine[] = [];
   /** Programs are refused until the cluster has their tokens. */
   isReachable = false;
-  private readonly published = new Map<string, string>();
+  readonly published = new Map<string, string>();
   private readonly keepsDeadNodes: boolean;
 
   constructor(

@@ -1,4 +1,5 @@
 import type { RecoveryView } from '../../../../src/cluster/recovery/recovery.dto.js';
+import { parseTicket } from '../../../../src/cluster/recovery/recovery-ticket.js';
 import { isFull } from '../../../../src/ports/outage.js';
 import { shuffled } from '../../../support/draw.js';
 import { fileLagMsMax } from '../cluster/deployment.js';
@@ -9,6 +10,9 @@ import type { World } from '../world.js';
 import { reconcile } from './reconcile.js';
 
 const ticketFile = 'members.recovery';
+
+/** Until every node has seen that a ticket is gone, and has finished asking the other members about it. */
+const removalMs = fileLagMsMax + 10_000;
 
 /** Destroys a majority, and recovers as docs/operations/ says. */
 export async function loseQuorum(world: World, dice: Dice): Promise<void> {
@@ -82,7 +86,7 @@ export async function tryRecovery(world: World, survivors: readonly Machine[], d
   }
   ledger.survivingIndex = Math.max(...view.members.map(({ id }) => storedIndexes.get(id) ?? 0));
   if (deployment.style === 'chart') {
-    publishTicket(world, view);
+    await replaceTicket(world, view);
     return;
   }
   for (const machine of survivors) {
@@ -106,6 +110,18 @@ async function askForAdvice(world: World, survivors: readonly Machine[], dice: D
     state !== 'present' && survivors.some((machine) => machine.id === id);
   world.report.trace(`the operator is advised: ${view?.advice ?? 'nothing'}`);
   return view === undefined || view.members.some(isMissing) ? null : view;
+}
+
+/** A ticket for another survivor is first removed, because both survivors could otherwise apply theirs. */
+async function replaceTicket(world: World, view: RecoveryView): Promise<void> {
+  const { deployment, clock } = world;
+  const former = parseTicket(deployment.published.get(ticketFile) ?? '');
+  if (former === null || former.survivorId === view.choose) {
+    publishTicket(world, view);
+    return;
+  }
+  deployment.publish(ticketFile, '');
+  await clock.sleep(removalMs);
 }
 
 function publishTicket({ deployment }: World, { advice }: RecoveryView): void {
