@@ -24,7 +24,7 @@ export function schedule(client: ClientParts, name: string, options: ScheduleOpt
   };
   // A proxy's refusal is retried as often as an outage, so only the first is reported.
   const warnUnlessOutage = (error: unknown): void => {
-    if (!isInterruption(error) || (isWrongSite(error) && loop?.failureCount === 1)) {
+    if (!isInterruption(error) || (isWrongSite(error) && loop?.isErrorNew === true)) {
       warnOf(error);
     }
   };

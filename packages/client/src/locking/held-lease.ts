@@ -6,7 +6,7 @@ import { Scope } from '../lifetime/scope.js';
 import { asSentence, messageOf } from '../message-of.js';
 import { withObstacle } from '../requests/obstacle.js';
 import type { RenewalLimits, Requester } from '../requests/requester.js';
-import { isTransient, isWrongSite } from '../requests/verdict.js';
+import { isFromNode, isTransient, isWrongSite } from '../requests/verdict.js';
 import type { Cancel } from '../runtime.js';
 import { keepAlive, release } from './lease-requests.js';
 
@@ -164,7 +164,7 @@ export class HeldLease {
         this.refusal = reason;
       } else if (reason !== undefined) {
         this.lose(lossError(reason));
-      } else if (!isTransient(error) || isWrongSite(error)) {
+      } else if (isRefusal(error)) {
         this.refusal = `The lease cannot be renewed: ${asSentence(messageOf(error))}`;
       }
       throw error;
@@ -178,6 +178,10 @@ export class HeldLease {
     this.cancelExpiry?.();
     this.cancelExpiry = this.renewing.setAlarm(() => this.checkClock(), this.safeUntilMs);
   }
+}
+
+function isRefusal(error: unknown): boolean {
+  return isWrongSite(error) || (error instanceof RaftdbError && isFromNode(error) && !isTransient(error));
 }
 
 /** The error of a lock or lease that this client can no longer rely on. */

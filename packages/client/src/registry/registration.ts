@@ -172,7 +172,7 @@ export class Registration {
   }
 
   private warnUnlessPassing(error: unknown): void {
-    if (!passesByItself(error) || (isWrongSite(error) && this.loop.failureCount === 1)) {
+    if (this.loop.isErrorNew && (!passesByItself(error) || isWrongSite(error))) {
       warn(`The instance ${JSON.stringify(this.key)} may not be listed: ${messageOf(error)}`);
     }
   }

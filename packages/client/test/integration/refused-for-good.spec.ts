@@ -9,7 +9,7 @@ import { closeClients, connect } from '../support/clients.js';
 import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
-import { untilAborted } from '../support/waiting.js';
+import { pause, untilAborted } from '../support/waiting.js';
 
 const refusal = { code: 'UNEXPECTED_ANSWER', status: 403 };
 
@@ -65,13 +65,16 @@ it('a call with oncePer whose record is refused fails, and releases its lock', a
   expect(await store.count('l')).toBe(0);
 });
 
-it('a registration without onError warns if it cannot list its instance again', async () => {
+it('a registration without onError warns once if it cannot list its instance again', async () => {
   const warnings = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
   const registration = await store.register('web', 'text', { id: 'a' });
   await store.putSchema({ prefix: 'web/' }, { type: 'number' });
   await store.delete('web/a');
   await until(() => warnings.mock.calls.length > 0);
-  expect(warnings.mock.calls[0]?.[0]).toMatch(/^The instance "web\/a" may not be listed: /);
+  await pause(25_000);
+  expect(warnings.mock.calls).toEqual([
+    [expect.stringMatching(/^The instance "web\/a" may not be listed: /), 'RaftdbWarning'],
+  ]);
   expect(registration.status).toMatchObject({ state: 'retrying', error: { code: 'SCHEMA_VIOLATION' } });
 });
 

@@ -25,7 +25,12 @@ export function requireLiveInstances({ epoch, report, runningPrograms }: World):
 async function register(program: Program): Promise<void> {
   const { world, client, process, name } = program;
   const { dice, report } = world;
-  const options = { id: process.uniqueId(), ttl: dice.pick(['3s', '6s']), signal: program.signal() };
+  const options = {
+    id: process.uniqueId(),
+    ttl: dice.pick(['3s', '6s']),
+    signal: program.signal(),
+    onError: () => undefined,
+  };
   // The values count up. A change that has failed may still have happened.
   let [confirmed, attempted] = [0, 0];
   const registration = await client.register(servicePrefix, 0, options);
