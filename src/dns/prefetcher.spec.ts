@@ -4,12 +4,13 @@ import { Prefetcher } from './prefetcher.js';
 let prefetcher: Prefetcher;
 let known: Set<string>;
 let failing: string[];
+let isIdle: boolean;
 /** The names that were looked up, each with its time. */
 let lookups: string[];
 
 beforeEach(() => {
   jest.useFakeTimers();
-  [known, failing, lookups] = [new Set(['own']), [], []];
+  [known, failing, lookups, isIdle] = [new Set(['own']), [], [], true];
   const resolve = (name: string) => {
     lookups.push(`${name} ${performance.now()}`);
     if (failing.includes(name)) {
@@ -18,7 +19,12 @@ beforeEach(() => {
     known.add(name);
     return Promise.resolve([]);
   };
-  prefetcher = new Prefetcher({ resolve, hasAddresses: (name) => known.has(name) }, ['own', 'a', 'b'], globalThis);
+  prefetcher = new Prefetcher(
+    { resolve, hasAddresses: (name) => known.has(name) },
+    ['own', 'a', 'b'],
+    () => isIdle,
+    globalThis,
+  );
 });
 
 afterEach(() => {
@@ -33,7 +39,7 @@ it('looks up the unknown names once, and leaves no timer', async () => {
 });
 
 it('starts no lookup for a short program unless it is told to hurry', async () => {
-  prefetcher.start('soon');
+  prefetcher.start('later');
   await jest.advanceTimersByTimeAsync(500);
   expect(lookups).toEqual([]);
   prefetcher.start('now');
@@ -41,9 +47,21 @@ it('starts no lookup for a short program unless it is told to hurry', async () =
   expect(lookups).toEqual(['a 500', 'b 500']);
 });
 
+it.each([
+  [120, 150],
+  [5000, 1000],
+])('with a program that is busy for %d ms, the lookups begin after %d ms', async (busyMs, expectedMs) => {
+  isIdle = false;
+  prefetcher.start('whenIdle');
+  await jest.advanceTimersByTimeAsync(busyMs);
+  isIdle = true;
+  await jest.advanceTimersByTimeAsync(1000);
+  expect(lookups).toEqual([`a ${expectedMs}`, `b ${expectedMs}`]);
+});
+
 it('repeats a failed lookup with growing pauses until it succeeds', async () => {
   failing = ['b'];
-  prefetcher.start('soon');
+  prefetcher.start('later');
   await jest.advanceTimersByTimeAsync(30_000);
   failing = [];
   await jest.advanceTimersByTimeAsync(60_000);

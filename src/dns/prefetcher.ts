@@ -2,8 +2,17 @@
 import * as timers from 'node:timers';
 import type { NameResolver } from './name-resolver.js';
 
-/** A running lookup delays the exit of the process. Unless DNS has proved quick, a short program therefore starts none. */
+/**
+ * When the lookups begin. One that hangs delays the exit of the process, so a short program should start none.
+ *
+ * - `now`: the program is known to go on.
+ * - `whenIdle`: as soon as it outlives its requests, and otherwise as with `later`.
+ * - `later`: after {@link cautionMs}.
+ */
+export type Start = 'now' | 'whenIdle' | 'later';
+
 const cautionMs = 1000;
+const idleCheckMs = 50;
 
 /** The pause after a round with a failed lookup doubles up to the maximum. */
 const firstPauseMs = 1000;
@@ -11,21 +20,26 @@ const pauseMsMax = 10_000;
 
 /** Looks up names ahead of need, one at a time, until all have addresses. It keeps neither the process nor its owner alive. */
 export class Prefetcher {
-  private state: 'idle' | 'cautious' | 'running' | 'stopped' = 'idle';
+  private state: 'idle' | 'waiting' | 'running' | 'stopped' = 'idle';
   private timer: NodeJS.Timeout | undefined;
+  /** For how much longer a busy program delays the first round. */
+  private waitMs = 0;
   private pauseMs = firstPauseMs;
 
   constructor(
     private readonly resolver: Pick<NameResolver, 'resolve' | 'hasAddresses'>,
     private readonly names: readonly string[],
+    private readonly isIdle: () => boolean,
     private readonly clock: Pick<typeof timers, 'setTimeout' | 'clearTimeout'> = timers,
   ) {}
 
   /** Starts if a name has no addresses. Call it again whenever one may have lost them. */
-  start(when: 'now' | 'soon'): void {
-    if (this.state === 'idle' || (this.state === 'cautious' && when === 'now')) {
+  start(when: Start): void {
+    if (this.state === 'idle' || (this.state === 'waiting' && when === 'now')) {
+      this.state = 'waiting';
       this.pauseMs = firstPauseMs;
-      this.startRound(when === 'now' ? 0 : cautionMs, when === 'now' ? 'running' : 'cautious');
+      this.waitMs = when === 'now' ? 0 : cautionMs;
+      this.schedule(when === 'whenIdle' ? idleCheckMs : this.waitMs);
     }
   }
 
@@ -38,25 +52,32 @@ export class Prefetcher {
     return this.names.filter((name) => !this.resolver.hasAddresses(name));
   }
 
-  private startRound(afterMs: number, state: 'cautious' | 'running'): void {
+  private schedule(afterMs: number): void {
     this.clock.clearTimeout(this.timer);
-    this.state = this.missingNames.length === 0 ? 'idle' : state;
-    if (this.state !== 'idle') {
-      const self = new WeakRef(this);
-      this.timer = this.clock.setTimeout(() => void self.deref()?.runRound(), afterMs).unref();
+    if (this.missingNames.length === 0) {
+      this.state = 'idle';
+      return;
     }
+    const self = new WeakRef(this);
+    this.waitMs -= afterMs;
+    this.timer = this.clock.setTimeout(() => void self.deref()?.runRound(), afterMs).unref();
   }
 
   private async runRound(): Promise<void> {
+    if (this.waitMs > 0 && !this.isIdle()) {
+      this.schedule(idleCheckMs);
+      return;
+    }
     const isStopped = (): boolean => this.state === 'stopped';
     this.state = 'running';
+    this.waitMs = 0;
     for (const name of this.missingNames) {
       await this.resolver.resolve(name).catch(() => undefined);
       if (isStopped()) {
         return;
       }
     }
-    this.startRound(this.pauseMs, 'running');
+    this.schedule(this.pauseMs);
     this.pauseMs = Math.min(pauseMsMax, 2 * this.pauseMs);
   }
 }

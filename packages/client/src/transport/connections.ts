@@ -122,12 +122,11 @@ export class Connections {
   }
 }
 
-/** Otherwise Node derives a TLS server name for every request, also over plain HTTP. */
-const withoutServerName = { servername: '' };
-
 /** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
 function httpAgent(connect: (() => Duplex) | undefined, lookup: LookupFunction): HttpAgent {
-  const agent = new TcpAgent({ keepAlive: connect === undefined, lookup, ...withoutServerName });
+  // Without a server name, Node derives one for every request, also over plain HTTP.
+  const options = { keepAlive: connect === undefined, lookup, servername: '' };
+  const agent = new TcpAgent(options);
   if (connect !== undefined) {
     agent.createConnection = connect;
   }

@@ -29,7 +29,7 @@ export class NodeTransport implements ScopedTransport {
     private readonly tls: TlsOptions = {},
     private readonly options: ConnectionOptions = {},
   ) {
-    this.prefetcher = new Prefetcher(nameResolver, options.hostNames ?? []);
+    this.prefetcher = new Prefetcher(nameResolver, options.hostNames ?? [], () => this.pending.size === 0);
   }
 
   send(sent: ScopedRequest): Promise<HttpAnswer> {
@@ -44,7 +44,7 @@ export class NodeTransport implements ScopedTransport {
         // A program that takes a lock, lease or watch is no short one.
         const isLasting = sent.purpose !== undefined || sent.wholeMs === null;
         if (isLasting || !request.reusedSocket) {
-          this.prefetcher.start(isLasting || nameResolver.isHealthy(base.hostname) ? 'now' : 'soon');
+          this.prefetcher.start(isLasting ? 'now' : nameResolver.isHealthy(base.hostname) ? 'whenIdle' : 'later');
         }
         resolve(new NodeAnswer(response, patience));
       });
