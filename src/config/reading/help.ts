@@ -15,8 +15,8 @@ Runs one node of a raftdb cluster. Flags take one dash or two, "-id x" or "-id=x
 Each flag has an environment variable: RAFTDB_HTTP_BIND for --http-bind. The flag wins.
 --config FILE (RAFTDB_CONFIG) reads variables from a .env file. The environment wins.
 
-  raftd --id node01 --haddr host-01:8091 --raddr host-01:8089 ~/.raftdb
-  raftd --id node02 --haddr host-02:8091 --raddr host-02:8089 --join host-01:8091 ~/.raftdb
+  raftd --id n1 --haddr host-01:8091 --raddr host-01:8089 ~/.raftdb
+  raftd --id n2 --haddr host-02:8091 --raddr host-02:8089 --join host-01:8091 ~/.raftdb
 `;
 
 const commands = `restore creates the data of the first node of a new cluster from a backup, and exits.
