@@ -478,8 +478,8 @@ export class RaftdbClient extends Reader {
    * - Nested calls of one semaphore can deadlock. `lock()` with the same name is unrelated, and excludes nobody.
    * - Each waiter renews a lease, which counts towards the quota, and `raftctl locks` lists it. Keep to some hundred
    *   waiters, and use the default `ttl` for that many.
-   * - A client's waiters share one watch, or read the tickets each second if the watch is refused. If those reads are
-   *   refused too, the waiters reject with that error after their `ttl` at the latest.
+   * - A client's waiters share one watch, or read the tickets each second if the watch is refused. If those reads keep
+   *   failing while the store is up, the waiters reject with the reason.
    *
    * @throws RaftdbError `LOCKED` if no permit is free when `waitMs` ends, or `LOCK_LOST` if the permit is lost before
    *   the work ends.
@@ -581,7 +581,7 @@ export class RaftdbClient extends Reader {
       ...options,
     } as const;
     const stream = await this.requester.open(call, options.timeoutMs ?? this.requester.timeoutMs);
-    return { revision: Number(stream.header('raftdb-revision')), bytes: stream.bytes() };
+    return { revision: Number(stream.response.header('raftdb-revision')), bytes: stream.bytes() };
   }
 
   /**

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { RaftdbClient } from '../../../client/src/index.js';
 import type { ConnectionOptions } from '../../src/connection.js';
 import { clientOptions, completed, variables as variableNames } from '../../src/connection.js';
@@ -37,6 +37,18 @@ it('a flag counts more than a variable, and that more than a profile', () => {
   set({ RAFTDB_PROFILE: 'one', RAFTDB_TOKEN: 'of-variable' });
   expect(completed({})).toMatchObject({ endpoints: 'host-01', token: 'of-variable', tokenFile: undefined });
   expect(completed({ tokenFile: 'of-flag' })).toMatchObject({ token: undefined, tokenFile: 'of-flag' });
+});
+
+it('reports each outage of all nodes once, and its end', () => {
+  set({});
+  const written = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const { onAttempt } = clientOptions({ endpoints: 'a' });
+  for (const status of [200, null, null, 200, 200, null]) {
+    onAttempt?.({ method: 'GET', route: 'watch', endpoint: 'a', attempt: 1, status, code: null, ms: 0 });
+  }
+  const outage = 'No node is responding: a. Retrying.\n';
+  expect(written.mock.calls.flat()).toEqual([outage, 'a is responding again.\n', outage]);
+  written.mockRestore();
 });
 
 it('a flag that is empty leaves the variable as it is', () => {

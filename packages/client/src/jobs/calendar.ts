@@ -88,7 +88,9 @@ function fieldsOf(cron: string): string[] {
   const fields = (text.startsWith('@') ? (presets[text.toLowerCase()] ?? text) : text).split(/\s+/);
   // Croner would take a text with a colon for a single date.
   if (text.includes(':') || ![5, 6].includes(fields.length)) {
-    throw new Error("It takes five fields, or six with the seconds first: '0 2 * * *' is every day at 2:00");
+    throw new Error(
+      "It takes five fields, or six with the seconds first: '0 2 * * *' is every day at 2:00. Presets such as @daily work too",
+    );
   }
   return (fields.length === 5 ? ['0', ...fields] : fields).map((field, place) =>
     field.replace(/(?<=^\+?|,)(\w+)\//g, `$1-${fieldMaxima[place]}/`),

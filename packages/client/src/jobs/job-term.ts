@@ -109,7 +109,7 @@ export class JobTerm {
   /** Whatever refuses a request for a while, such as a late token, also refuses the release. Ending the term would then gain nothing. */
   private retry<Result>(request: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
     const { scope, loop } = this.job;
-    const limit = new RetryLimit(scope.runtime, this.held.ttlMs);
+    const limit = new RetryLimit(scope.runtime, this.held);
     return scope.child(signal).run(async (retrying) => {
       for (;;) {
         try {

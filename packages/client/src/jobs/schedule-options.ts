@@ -11,7 +11,7 @@ import type { JobRules } from './job-rules.js';
 export interface JobOptions {
   /**
    * Five fields, or six with the seconds first: `0 2 * * *` is every day at 2:00. Nest's `CronExpression` values work,
-   * and so do presets such as `@daily`. If both day fields leave days out, a day needs to match only one of them:
+   * and so do its presets, such as `@daily`. If both day fields leave days out, a day needs to match only one of them:
    * `0 9 1 * MON` is due on the first of the month and on every Monday.
    */
   readonly cron: string;

@@ -1,6 +1,6 @@
 import { hasCode, RaftdbError } from '../errors.js';
 import { limitPauseMs, jittered } from '../requests/back-off.js';
-import { isStoreFull, limitOf } from '../requests/verdict.js';
+import { isStoreFull, isUntrusted, limitOf } from '../requests/verdict.js';
 import { callBack } from './call-back.js';
 import type { Scope } from './scope.js';
 
@@ -104,7 +104,7 @@ export class BackgroundLoop {
   recoveredMs = -Infinity;
   /** Errors since the last success. */
   failureCount = 0;
-  /** Whether the latest error has another code than the one before it. */
+  /** Whether the latest error is of another kind than the one before it. */
   isErrorNew = false;
   /** When the oldest event arrived that the owner has not applied yet; null if there is none. */
   backlogSinceMs: number | null = null;
@@ -191,7 +191,7 @@ export class BackgroundLoop {
     const needsOperator = isFinal && !this.awaitsToken(error);
     const persists = this.isPersistent || (this.options.outlastsLateToken === true && this.isTokenLate(error));
     this.state = needsOperator && !persists ? 'failed' : 'retrying';
-    this.isErrorNew = this.failureCount === 0 || codeOf(error) !== codeOf(this.error);
+    this.isErrorNew = this.failureCount === 0 || kindOf(error) !== kindOf(this.error);
     this.error = error;
     this.failureCount += 1;
     this.notify(error);
@@ -243,6 +243,6 @@ export class BackgroundLoop {
   }
 }
 
-function codeOf(error: unknown): string | null {
-  return error instanceof RaftdbError ? error.code : null;
+function kindOf(error: unknown): string | null {
+  return isUntrusted(error) ? 'untrusted' : error instanceof RaftdbError ? error.code : null;
 }

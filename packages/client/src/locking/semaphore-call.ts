@@ -7,12 +7,17 @@ import { runWithLock } from './lock.js';
 import type { HeldLock, LockWork } from './lock.js';
 import { readTickets, TicketQueue } from './ticket-queue.js';
 
+/** A caller that loses so many tickets without once reading the queue is in no outage: something refuses its reads and renewals. */
+const blindTicketsMax = 3;
+
 /** A caller takes a lock that nobody else asks for, its ticket, and then waits until fewer than `limit` older tickets exist. */
 export class SemaphoreCall {
   private readonly folder: string;
   private readonly endMs: number;
   private hadTicket = false;
   private hasStarted = false;
+  /** The tickets that it has taken since it could last read the queue. */
+  private blindTicketCount = 0;
 
   /** @param caller - With the name of the semaphore as the program has it. */
   constructor(
@@ -30,7 +35,7 @@ export class SemaphoreCall {
         return await this.runWithTicket(work, releaseSlot);
       } catch (error) {
         // A waiter that has lost its ticket queues again.
-        if (!this.hadTicket || this.hasStarted || this.caller.scope.isEnded || !hasCode(error, 'LOCK_LOST')) {
+        if (!this.mayQueueAgain || !hasCode(error, 'LOCK_LOST')) {
           throw error;
         }
         if (this.leftMs === 0) {
@@ -40,6 +45,11 @@ export class SemaphoreCall {
         releaseSlot();
       }
     }
+  }
+
+  private get mayQueueAgain(): boolean {
+    const { hadTicket, hasStarted, blindTicketCount, caller } = this;
+    return hadTicket && !hasStarted && blindTicketCount < blindTicketsMax && !caller.scope.isEnded;
   }
 
   private get leftMs(): number {
@@ -86,15 +96,22 @@ export class SemaphoreCall {
     return count <= this.caller.limit;
   }
 
-  private async untilTurn(id: string, { signal, ttlMs }: HeldLock): Promise<void> {
+  private async untilTurn(id: string, held: HeldLock): Promise<void> {
     const { client, folder } = this;
     const { scope, limit } = this.caller;
+    const { signal } = held;
+    const retries = new RetryLimit(scope.runtime, held);
+    const onRead = (): void => {
+      this.blindTicketCount = 0;
+      retries.reset();
+    };
+    const waiter = { limit, onRead, waitsAfter: retries.allows.bind(retries) };
     const waitInQueue = (): Promise<boolean> =>
       scope.child(signal).run(async (waiting) => {
-        const retries = new RetryLimit(scope.runtime, ttlMs);
-        const turn = TicketQueue.open(client, folder).turnOf(id, { limit, retries }, waiting);
+        const turn = TicketQueue.open(client, folder).turnOf(id, waiter, waiting);
         return (await waiting.settlesWithin(turn, this.leftMs)) && turn.then(() => true);
       });
+    this.blindTicketCount += 1;
     const hasTurn = this.leftMs > 0 && (await waitInQueue());
     // The copy may lag, so only a consistent read can refuse a caller.
     if (!hasTurn && !(await readTickets(client, folder, signal)).slice(0, limit).includes(id)) {

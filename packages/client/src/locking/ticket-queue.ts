@@ -1,6 +1,5 @@
 import type { Item } from '../../../../src/api/answers.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
-import type { RetryLimit } from '../lifetime/retry-limit.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
 import type { Requester } from '../requests/requester.js';
@@ -15,7 +14,13 @@ const openQueues = new WeakMap<Requester, Map<string, TicketQueue>>();
 
 interface Waiter {
   readonly limit: number;
-  readonly retries: RetryLimit;
+  /** Called whenever the copy is known to be current. */
+  readonly onRead: () => void;
+  /** Called if the tickets cannot be read. */
+  readonly waitsAfter: (error: unknown) => boolean;
+}
+
+interface Waiting extends Waiter {
   readonly start: () => void;
   readonly fail: (error: unknown) => void;
 }
@@ -26,7 +31,7 @@ interface Waiter {
  */
 export class TicketQueue {
   /** By the id of their ticket. */
-  private readonly waiters = new Map<string, Waiter>();
+  private readonly waiters = new Map<string, Waiting>();
   private readonly scope: Scope;
   private tickets: readonly string[] = [];
 
@@ -59,11 +64,11 @@ export class TicketQueue {
   /**
    * Resolves when fewer than `limit` older tickets exist. The waiter leaves when its scope ends.
    *
-   * @throws If the tickets cannot be read, and `retries` allows no more. The waiter would otherwise keep its permit unused.
+   * @throws The error after which the waiter gives up. It would otherwise keep its permit unused.
    */
-  turnOf(ticket: string, { limit, retries }: Pick<Waiter, 'limit' | 'retries'>, waiting: Scope): Promise<void> {
+  turnOf(ticket: string, waiter: Waiter, waiting: Scope): Promise<void> {
     return new Promise((start, fail) => {
-      this.waiters.set(ticket, { limit, retries, start, fail });
+      this.waiters.set(ticket, { ...waiter, start, fail });
       waiting.own(() => {
         this.waiters.delete(ticket);
         if (this.waiters.size === 0) {
@@ -92,7 +97,9 @@ export class TicketQueue {
   /** A waiter that missed its turn would keep its permit unused, and hold up the callers of all other clients. */
   private async poll(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
     while (await this.scope.pause(pollMs)) {
-      if (loop.status.state !== 'active') {
+      if (loop.status.state === 'active') {
+        this.update(this.tickets);
+      } else {
         await readTickets(client, folder, this.scope.signal).then(this.update.bind(this), this.refuse.bind(this));
       }
     }
@@ -100,15 +107,15 @@ export class TicketQueue {
 
   private update(tickets: readonly string[]): void {
     this.tickets = tickets;
-    for (const { retries } of this.waiters.values()) {
-      retries.reset();
+    for (const { onRead } of this.waiters.values()) {
+      onRead();
     }
     this.startTurns();
   }
 
   private refuse(error: unknown): void {
-    for (const { retries, fail } of this.waiters.values()) {
-      if (!retries.allows(error)) {
+    for (const { waitsAfter, fail } of this.waiters.values()) {
+      if (!waitsAfter(error)) {
         fail(error);
       }
     }

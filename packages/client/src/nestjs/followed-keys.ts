@@ -3,7 +3,7 @@ import type { RaftdbClient } from '../client.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
-import { isInterruption } from '../requests/verdict.js';
+import { isInterruption, isUntrusted } from '../requests/verdict.js';
 import type { WatchCache } from '../watching/watch-cache.js';
 import type { Selected } from '../watching/selection.js';
 import type { WatchEvent } from '../watching/watch.js';
@@ -45,7 +45,7 @@ export async function followKeys(
   scope.end();
 }
 
-/** Logs every refusal of background work, but only the first error of an outage. */
+/** Logs every refusal of background work, but of an outage only the first error, and an untrusted certificate. */
 export function logFailure(
   logger: Logger,
   loop: BackgroundLoop,
@@ -54,7 +54,7 @@ export function logFailure(
 ): void {
   if (!isInterruption(error)) {
     logger.error(line(messageOf(error)));
-  } else if (loop.failureCount === 1) {
+  } else if (loop.failureCount === 1 || (loop.isErrorNew && isUntrusted(error))) {
     logger.warn(line(error.message));
   }
 }

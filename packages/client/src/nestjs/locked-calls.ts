@@ -199,7 +199,7 @@ export class LockedCalls {
         throw error;
       }
       void this.untilRetry(error);
-      const limit = new RetryLimit(runtime, held.ttlMs);
+      const limit = new RetryLimit(runtime, held);
       const isOutage = (next: unknown): boolean => isInterruption(next) && limit.allows(next);
       if (!(await this.retryWhile(isOutage, write, held.signal))) {
         // Released before the run is recorded, the lock would let the next holder repeat it. A store can stay full, so with a

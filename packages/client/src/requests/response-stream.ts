@@ -33,14 +33,10 @@ export class ResponseStream {
   /** @param scope - Its signal ends the request. */
   constructor(
     private readonly scope: Scope,
-    private readonly response: HttpAnswer,
+    readonly response: HttpAnswer,
     private readonly options: StreamOptions,
   ) {
     this.silenceMs = Number(response.header(heartbeatHeader)) * missedHeartbeatsMax || options.silenceMs;
-  }
-
-  header(name: string): string | null {
-    return this.response.header(name);
   }
 
   lines(): AsyncGenerator<string, void> {

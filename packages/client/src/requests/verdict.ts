@@ -222,6 +222,11 @@ export function isStoreFull(error: unknown): boolean {
   return error instanceof RaftdbError && error.status === 507;
 }
 
+/** Whether the client has rejected the certificate of a node. */
+export function isUntrusted(error: unknown): boolean {
+  return hasCode(error, 'UNREACHABLE') && certificateCodes.test(codeOf(error.cause));
+}
+
 /** Whether a response took too long. */
 export function isTimeout({ cause }: RaftdbError): boolean {
   return nameOf(cause) === 'TimeoutError';

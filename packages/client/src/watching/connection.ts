@@ -43,12 +43,12 @@ export class WatchConnection<Value> {
 
   /** Null: the node is too old to say. */
   get clusterId(): string | null {
-    return this.stream.header(clusterIdHeader);
+    return this.stream.response.header(clusterIdHeader);
   }
 
   /** The revision of the store when the watch was opened. 0: the node is too old to say. */
   get revision(): number {
-    return Number(this.stream.header('raftdb-revision'));
+    return Number(this.stream.response.header('raftdb-revision'));
   }
 
   close(): void {

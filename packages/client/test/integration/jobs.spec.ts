@@ -220,7 +220,8 @@ describe('a replica whose outcome is refused for good', () => {
     [422, { code: 'SCHEMA_VIOLATION' }, 0],
     [403, { code: 'FORBIDDEN' }, 10_000],
     [403, 'from a proxy', 10_000],
-    [404, 'from a proxy', 40_000],
+    [404, 'from a proxy', 45_000],
+    [502, 'from a proxy', 45_000],
   ])('with %d %j reports that, and passes the lock on after %d ms', async (status, body, ms) => {
     await makeDue();
     const refuser = new FetchTransport(() => Promise.resolve(Response.json(body, { status })));

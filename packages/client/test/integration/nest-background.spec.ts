@@ -15,6 +15,7 @@ import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
 import { tick } from '../support/scheduler.js';
+import { pause } from '../support/waiting.js';
 
 let server: TestServer;
 let store: RaftdbClient;
@@ -67,6 +68,25 @@ it('logs when a listener and a configuration are watched again', async () => {
   await until(() => lines().length === 2);
   expect(lines().sort()).toEqual(['Listener.hear receives changes again.', 'f/ is watched again.']);
   logged.mockRestore();
+  await client.close();
+});
+
+it('logs an untrusted certificate once, also in an outage that began otherwise', async () => {
+  const warnings = jest.spyOn(Logger.prototype, 'warn');
+  let code = 'ECONNREFUSED';
+  const options = optionsThrough(server, ({ path }, send) =>
+    path.startsWith('/watch') ? Promise.reject(Object.assign(new Error(code), { code })) : send(),
+  );
+  const client = new RaftdbClient(options);
+  await flagsOf(client);
+  await until(() => warnings.mock.calls.length === 1);
+  code = 'SELF_SIGNED_CERT_IN_CHAIN';
+  await pause(60_000);
+  expect(warnings.mock.calls).toEqual([
+    [expect.stringContaining('is unreachable')],
+    [expect.stringContaining('is not trusted')],
+  ]);
+  warnings.mockRestore();
   await client.close();
 });
 

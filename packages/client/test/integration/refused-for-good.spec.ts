@@ -31,8 +31,8 @@ afterEach(async () => {
 });
 
 /** Through a proxy that refuses some requests, and passes the others. */
-function refusing(isRefused: (request: HttpRequest) => boolean): ClientOptions {
-  const proxy = new FetchTransport(() => Promise.resolve(new Response('Blocked by a rule', { status: 403 })));
+function refusing(isRefused: (request: HttpRequest) => boolean, status = 403): ClientOptions {
+  const proxy = new FetchTransport(() => Promise.resolve(new Response('Blocked by a rule', { status })));
   return optionsThrough(server, (request, send) => (isRefused(request) ? proxy.send(request) : send()));
 }
 
@@ -42,10 +42,18 @@ it('a lease whose renewals are refused is lost with that reason', async () => {
   expect(String(signal.reason)).toMatch(/cannot be renewed: .* status 403 .* Blocked by a rule/);
 });
 
-it("a semaphore's waiter that cannot read the tickets fails, and releases its own", async () => {
-  const blind = connect(refusing(({ path }) => /^\/(watch|key\?)/.test(path)));
-  await expect(blind.semaphore('s', { limit: 1, ttl: '10s' }, () => 'ran')).rejects.toMatchObject(refusal);
-  expect(await store.count('s/')).toBe(0);
+it.each([403, 404, 502])(
+  "a semaphore's waiter that gets %d for the queue fails, and releases its ticket",
+  async (status) => {
+    const blind = connect(refusing(({ path }) => /^\/(watch|key\?)/.test(path), status));
+    await expect(blind.semaphore('s', { limit: 1, ttl: '10s' }, () => 'ran')).rejects.toMatchObject({ status });
+    expect(await store.count('s/')).toBe(0);
+  },
+);
+
+it('so does one that keeps losing its ticket because all its reads are refused', async () => {
+  const blind = connect(refusing(({ method }) => method === 'GET'));
+  await expect(blind.semaphore('s', { limit: 1, ttl: '3s' }, () => 'ran')).rejects.toThrow('Blocked by a rule');
 });
 
 it('a call with oncePer whose record is refused fails, and releases its lock', async () => {
