@@ -191,7 +191,7 @@ export class BackgroundLoop {
     const needsOperator = isFinal && !this.awaitsToken(error);
     const persists = this.isPersistent || (this.options.outlastsLateToken === true && this.isTokenLate(error));
     this.state = needsOperator && !persists ? 'failed' : 'retrying';
-    this.isErrorNew = this.failureCount === 0 || kindOf(error) !== kindOf(this.error);
+    this.isErrorNew = kindOf(error) !== kindOf(this.error);
     this.error = error;
     this.failureCount += 1;
     this.notify(error);
@@ -243,6 +243,6 @@ export class BackgroundLoop {
   }
 }
 
-function kindOf(error: unknown): string | null {
-  return isUntrusted(error) ? 'untrusted' : error instanceof RaftdbError ? error.code : null;
+function kindOf(error: unknown): unknown {
+  return isUntrusted(error) ? 'untrusted' : error instanceof RaftdbError ? error.code : error;
 }
