@@ -11,6 +11,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
 import { counted } from '../../lib/counted.js';
 import { sizeText } from '../../lib/size-text.js';
+import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { AuditLog } from '../auth/audit-log.js';
 import { RevocationMonitor } from '../auth/revocation-monitor.js';
 import { leftOutText, refusalTexts, RestoreSteps } from './restore-steps.js';
@@ -70,6 +71,7 @@ export class RestoreService {
   private readonly logger = new Logger('Restore');
   /** Only one restore at a time, since each keeps a part of its backup in memory. */
   private isBusy = false;
+  private readonly stopping: AbortSignal;
 
   constructor(
     private readonly raft: RaftService,
@@ -79,7 +81,10 @@ export class RestoreService {
     private readonly quota: QuotaService,
     private readonly expiries: Expiries,
     @Inject(SETTINGS) private readonly settings: Settings,
-  ) {}
+    lifecycle: NodeLifecycle,
+  ) {
+    this.stopping = lifecycle.createSignal();
+  }
 
   /**
    * Stages the keys of the backup in `body` through the log and activates them with one command, so that no read sees a
@@ -241,11 +246,11 @@ export class RestoreService {
         if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
           unknown = error;
         }
-        if (performance.now() - sinceMs >= this.patienceMs(context, error)) {
+        const mayRetry = performance.now() - sinceMs < this.patienceMs(context, error);
+        if (!mayRetry || !(await sleep(pauseMs, true, { signal: this.stopping }).catch(() => false))) {
           throw unknown ?? error;
         }
       }
-      await sleep(pauseMs);
     }
   }
 

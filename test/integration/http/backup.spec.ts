@@ -8,6 +8,7 @@ import {
   StorageFullError,
 } from '../../../src/consensus/callers/consensus.errors.js';
 import { at } from '../../../src/lib/assert.js';
+import { NodeLifecycle } from '../../../src/lifecycle/node-lifecycle.js';
 import { KeyValueStore, decodeCommand, encodeCommand } from '../../../src/state-machine/index.js';
 import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
@@ -191,6 +192,13 @@ describe('a restore', () => {
 });
 
 describe('a restore that cannot go through', () => {
+  test('does not pause for a retry once the node is stopping', async () => {
+    const saved = await backup();
+    http.app.get(NodeLifecycle).onModuleDestroy();
+    http.raft.failWith = new NoLeaderError('none');
+    expect(await restore(saved)).toMatchObject({ status: 503, body: { code: 'NO_LEADER' } });
+  });
+
   test('does not propose what no message to a peer can carry', async () => {
     await http.close();
     http = await startHttp({ frameBytesMax: 4_000_000, valueBytesMax: 1_900_000, bodyBytesMax: 1_900_000 });
