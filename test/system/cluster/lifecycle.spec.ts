@@ -101,7 +101,7 @@ describe('a node that cannot start', () => {
     await new Promise((resolve) => holder.close(resolve));
     const log = await readFile(node.logFile, 'utf8');
     expect(log).toContain(
-      `on 127.0.0.1:${port}: the port is in use; check -${which === 'http' ? 'haddr' : 'raddr'} and`,
+      `on 127.0.0.1:${port}: the port is in use; check --${which === 'http' ? 'haddr' : 'raddr'} and`,
     );
     expect(log).not.toContain('    at ');
     expect(log).not.toContain('EADDRINUSE');

@@ -64,7 +64,7 @@ describeIf(checkCapability('a Node.js that knows NODE_USE_ENV_PROXY', knowsProxi
   it('carries the traces of a node', async () => {
     behavior = 'connects';
     const { receiver, address } = await nodeWithCollector();
-    await receiver.span(({ name }) => name === 'GET /key');
+    await receiver.span(({ name }) => name === 'GET /key/*');
     expect([...tunnels]).toEqual([address]);
   });
 
