@@ -33,7 +33,9 @@ describeWithBrowser('the jobs of the web console', () => {
     expect(await tab.column('Jobs', 'Next run')).toEqual([
       expect.stringMatching(/overdue No replica holds the job$/),
       'invalid record',
-      ...Array.from({ length: 2 }, () => expect.stringMatching(/^Feb 2\d, \d{4}, [\d:]+ +(held by shop|No replica)/)),
+      ...Array.from({ length: 2 }, () =>
+        expect.stringMatching(/^Feb 2\d, \d{4}, [\d:]+ [A-Z]{3}\S* +(held by shop|No replica)/),
+      ),
     ]);
 
     await tab.button('Run jobs/report').click();
