@@ -17,6 +17,7 @@ const aims: Partial<Record<Situation, Partial<Run>>> = {
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },
   closeDuringBatch: { workload: 'bursts', faults: ['slowResponses', 'close'] },
   jobRepeated: { workload: 'jobs', faults: ['rebuild', 'restore'] },
+  jobRecordedAfterLoss: { workload: 'jobs', faults: ['crashAll'] },
   arrivalAfterTenMinutes: { workload: 'mixed', faults: ['cutConnections'], length: 'long' },
   arrivalAfterExit: { workload: 'mixed', faults: ['cutConnections'], length: 'long' },
 };

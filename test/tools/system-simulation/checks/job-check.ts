@@ -18,8 +18,10 @@ interface Attempt {
   readonly held: HeldLock;
   readonly dueAt: string;
   readonly startedMs: number;
-  /** When the work ended, the statuses that may follow from how it did, and whether the client had given the lock up. */
-  end?: { readonly atMs: number; readonly statuses: readonly RunStatus[]; readonly isLost: boolean };
+  /** When the work ended, and the statuses that may follow from how it did. */
+  end?: { readonly atMs: number; readonly statuses: readonly RunStatus[] };
+  /** Whether the client has given the lock up. Reading its signal would let a frozen process find that out. */
+  isLost?: boolean;
   recorded?: RunStatus;
 }
 
@@ -48,8 +50,9 @@ export class JobCheck {
       report.count(situation);
     }
     this.attempts.push(started);
+    held.lost.addEventListener('abort', () => (started.isLost = true));
     return (...statuses) => {
-      started.end = { atMs: clock.nowMs, statuses, isLost: held.lost.aborted };
+      started.end = { atMs: clock.nowMs, statuses };
     };
   }
 
@@ -78,7 +81,7 @@ export class JobCheck {
       return;
     }
     const isByOther = error?.startsWith('The replica crashed') === true;
-    if (!isByOther && attempt.recorded === undefined && attempt.end?.isLost === true) {
+    if (!isByOther && attempt.recorded === undefined && attempt.isLost === true) {
       this.world.report.count('jobRecordedAfterLoss');
     }
     attempt.recorded ??= isByOther ? 'running' : status;
