@@ -77,7 +77,7 @@ export const jobDefects: readonly Defect[] = [
       {
         file: `${locking}/ticket-queue.ts`,
         before: '      });\n      this.startTurns();',
-        after: '});\nif (this.tickets.indexOf(ticket) < limit) start();',
+        after: '});\nif (this.tickets.indexOf(ticket) < waiter.limit) start();',
       },
     ],
     check: 'semaphore',
