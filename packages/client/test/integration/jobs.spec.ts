@@ -290,7 +290,9 @@ describe('in an outage', () => {
     await until(() => runs.length === 1);
     jest.setSystemTime(Date.now() + 300_000);
     await untilStatus('succeeded');
-    expect([summary(), errors.at(-1)]).toMatchObject([['a 2 #1'], expect.any(Error)]);
+    // The replica reports the loss only when its term has ended.
+    await until(() => errors.length > 0);
+    expect([summary(), errors]).toMatchObject([['a 2 #1'], [{ code: 'LOCK_LOST' }]]);
   });
 
   it('an idle job keeps its lock while its token is refused, and runs at once afterwards', async () => {
