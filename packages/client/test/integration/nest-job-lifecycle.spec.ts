@@ -61,7 +61,8 @@ const scheduled = (work: JobWork): Provider => ({
 });
 
 const lastRun = async () => (await listJobs(store))[0]?.run;
-const untilRunning = () => until(async () => (await lastRun())?.status === 'running');
+/** The record already says `running` before the work is called. */
+const untilCalled = (work: jest.Mock<JobWork>) => until(() => work.mock.calls.length > 0);
 
 it.each([
   ['@Job', decorated],
@@ -70,17 +71,17 @@ it.each([
   'lets a job of %s finish its step before other modules are destroyed, and costs it no attempt',
   async (_how, provide) => {
     const events: string[] = [];
-    const work: JobWork = async ({ signal }) => {
+    const work = jest.fn<JobWork>(async ({ signal }) => {
       await untilAborted(signal);
       await pause(4000);
       events.push('step');
       signal.throwIfAborted();
-    };
+    });
     const app = await start([
       provide(work),
       { provide: 'pool', useValue: { onModuleDestroy: () => events.push('pool') } },
     ]);
-    await untilRunning();
+    await untilCalled(work);
     await app.close();
     expect([events, (await lastRun())?.status]).toEqual([['step', 'pool'], 'interrupted']);
   },
@@ -88,12 +89,13 @@ it.each([
 
 it('deregisters at once, and destroys the other modules after five seconds, while a job goes on', async () => {
   const pool = new AbortController();
+  const work = jest.fn<JobWork>(() => untilAborted(pool.signal));
   const app = await start([
-    scheduled(() => untilAborted(pool.signal)),
+    scheduled(work),
     serviceInstance({ service: 'web', value: 1 }),
     { provide: 'pool', useValue: { onApplicationShutdown: pool.abort.bind(pool) } },
   ]);
-  await untilRunning();
+  await untilCalled(work);
   await until(async () => (await store.count('web/')) === 1);
   const closed = app.close();
   await pause(4000);
