@@ -98,7 +98,7 @@ export class TicketQueue {
   private async poll(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
     while (await this.scope.pause(pollMs)) {
       if (loop.status.state === 'active') {
-        this.update(this.tickets);
+        this.confirmRead();
       } else {
         await readTickets(client, folder, this.scope.signal).then(this.update.bind(this), this.refuse.bind(this));
       }
@@ -107,10 +107,14 @@ export class TicketQueue {
 
   private update(tickets: readonly string[]): void {
     this.tickets = tickets;
+    this.confirmRead();
+    this.startTurns();
+  }
+
+  private confirmRead(): void {
     for (const { onRead } of this.waiters.values()) {
       onRead();
     }
-    this.startTurns();
   }
 
   private refuse(error: unknown): void {
