@@ -23,6 +23,8 @@ export interface ScheduledJob extends ClientParts {
   readonly onFailure: (error: unknown) => void;
 }
 
+export const missedRunErrorName = 'MissedRunError';
+
 /** The leader reads the record and the trigger this often, which makes one request a second even without batching. */
 const pollMs = 2000;
 
@@ -102,7 +104,7 @@ export class JobTerm {
   private reportIfMissed({ run }: JobRecord, { run: before }: JobRecord): void {
     if (run?.status === 'missed' && (before?.status !== 'missed' || before.dueAt !== run.dueAt)) {
       const message = `The run of ${this.held.name} that was due at ${run.dueAt} was missed, because deadlineMs has passed.`;
-      this.job.onFailure(Object.assign(new Error(message), { name: 'MissedRunError' }));
+      this.job.onFailure(Object.assign(new Error(message), { name: missedRunErrorName }));
     }
   }
 

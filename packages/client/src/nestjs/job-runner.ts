@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
 import { errorTextOf } from '../jobs/error-text.js';
+import { missedRunErrorName } from '../jobs/job-term.js';
 import type { JobRun } from '../jobs/schedule-options.js';
 import { PendingTasks } from '../lifetime/pending-tasks.js';
 import { Scope } from '../lifetime/scope.js';
@@ -69,7 +70,7 @@ export class JobRunner {
 
   /** The errors of the store go to the loop, and `attempt` logs those of the method. */
   private warnIfMissed(error: unknown): void {
-    if (error instanceof Error && error.name === 'MissedRunError') {
+    if (error instanceof Error && error.name === missedRunErrorName) {
       this.logger.warn(error.message);
     }
   }
