@@ -4,24 +4,12 @@ import { exactJson, FetchTransport } from '../../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
-import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
+import { shiftWallClock } from '../support/clock.js';
 import { optionsThrough, optionsWithFullStore, startTestServer } from '../support/in-memory-server.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { untilAborted } from '../support/waiting.js';
 
-let server: TestServer;
-let store: RaftdbClient;
-
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = connect(server.options());
-});
-
-afterEach(async () => {
-  await closeClients();
-  await server.stop();
-  stopVirtualClock();
-});
+useTestStore();
 
 type Backend = (request: HttpRequest) => Promise<HttpAnswer>;
 

@@ -1,33 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { RaftdbError } from '../../src/index.js';
 import type { HeldLock, RaftdbClient } from '../../src/index.js';
-import type { TestServer } from '../../src/testing/test-server.js';
-import { closeClients, connect } from '../support/clients.js';
-import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
-import { optionsThrough, optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
+import { connect } from '../support/clients.js';
+import { shiftWallClock } from '../support/clock.js';
+import { optionsThrough, optionsWithOutage } from '../support/in-memory-server.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { untilAborted } from '../support/waiting.js';
 
 const hourMs = 3_600_000;
 const forAnHour = { ttl: '1h' };
 const lost = { code: 'LOCK_LOST' };
 
-let server: TestServer;
-let store: RaftdbClient;
-
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = connect(server.options());
-});
-
-afterEach(async () => {
+afterEach(() => {
   jest.restoreAllMocks();
-  await closeClients();
-  await server.stop();
-  stopVirtualClock();
 });
+
+useTestStore();
 
 function clientThrough(between: Parameters<typeof optionsThrough>[1]): RaftdbClient {
   return connect(optionsThrough(server, between));

@@ -8,32 +8,16 @@ import { until } from '../../../../test/support/eventually.js';
 import { listJobs, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, JobOptions, JobWork } from '../../src/index.js';
 import { Job, RaftdbModule, serviceInstance } from '../../src/nestjs/index.js';
-import type { TestServer } from '../../src/testing/test-server.js';
-import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
-import { startTestServer } from '../support/in-memory-server.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { pause, untilAborted } from '../support/waiting.js';
 
 const name = 'jobs/report';
 const yearly = { cron: '0 0 29 2 *', timeZone: 'UTC', ttl: '1h', attempts: 1 };
 const apps: TestingModule[] = [];
 
-let server: TestServer;
-let store: RaftdbClient;
-
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = new RaftdbClient(server.options());
-  await store.put(`${name}/trigger`, true);
-});
-
-afterEach(async () => {
-  await Promise.all(apps.splice(0).map((app) => app.close()));
-  await store.close();
-  await server.stop();
-  stopVirtualClock();
-  jest.restoreAllMocks();
-});
+afterEach(() => Promise.all(apps.splice(0).map((app) => app.close())));
+useTestStore();
+beforeEach(() => store.put(`${name}/trigger`, true));
 
 async function start(providers: Provider[], options: Partial<ClientOptions> = {}) {
   const imports = [RaftdbModule.forRoot({ ...server.options(), ...options })];

@@ -1,34 +1,19 @@
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { Injectable } from '@nestjs/common';
 import { until } from '../../../../test/support/eventually.js';
 import { FetchTransport } from '../../src/index.js';
-import type { ClientOptions, HttpRequest, RaftdbClient } from '../../src/index.js';
+import type { ClientOptions, HttpRequest } from '../../src/index.js';
 import { WithLock } from '../../src/nestjs/index.js';
-import type { TestServer } from '../../src/testing/test-server.js';
-import { closeClients, connect } from '../support/clients.js';
-import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
-import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
+import { connect } from '../support/clients.js';
+import { optionsThrough } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { pause, untilAborted } from '../support/waiting.js';
 
 const refusal = { code: 'UNEXPECTED_ANSWER', status: 403 };
 
-let server: TestServer;
-let store: RaftdbClient;
-
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = connect(server.options());
-});
-
-afterEach(async () => {
-  await closeReplicas();
-  await closeClients();
-  await server.stop();
-  stopVirtualClock();
-  jest.restoreAllMocks();
-});
+afterEach(closeReplicas);
+useTestStore();
 
 /** Through a proxy that refuses some requests, and passes the others. */
 function refusing(isRefused: (request: HttpRequest) => boolean, status = 403): ClientOptions {

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { beforeEach, expect, it, jest } from '@jest/globals';
 import { Global, Module } from '@nestjs/common';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
@@ -7,32 +7,18 @@ import { RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, Discovery } from '../../src/index.js';
 import { RaftdbModule, serviceInstance } from '../../src/nestjs/index.js';
 import type { ListenAddress, ServiceInstanceOptions } from '../../src/nestjs/index.js';
-import type { TestServer } from '../../src/testing/test-server.js';
-import { closeClients, connect } from '../support/clients.js';
-import { holdClock, shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
-import {
-  optionsThrough,
-  optionsWithFullStore,
-  optionsWithOutage,
-  startTestServer,
-} from '../support/in-memory-server.js';
+import { connect } from '../support/clients.js';
+import { holdClock, shiftWallClock } from '../support/clock.js';
+import { optionsThrough, optionsWithFullStore, optionsWithOutage } from '../support/in-memory-server.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { pause } from '../support/waiting.js';
 
-let server: TestServer;
-let store: RaftdbClient;
 let web: Discovery;
 
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = connect(server.options());
-  web = await store.discover('services/web');
-});
+useTestStore();
 
-afterEach(async () => {
-  await closeClients();
-  await server.stop();
-  stopVirtualClock();
+beforeEach(async () => {
+  web = await store.discover('services/web');
 });
 
 /** The next list that has so many instances. */

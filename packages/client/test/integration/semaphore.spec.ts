@@ -1,31 +1,21 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { beforeEach, expect, it } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { until } from '../../../../test/support/eventually.js';
 import type { HeldLock, RaftdbClient, SemaphoreOptions } from '../../src/index.js';
-import type { TestServer } from '../../src/testing/test-server.js';
-import { closeClients, connect } from '../support/clients.js';
-import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
-import { optionsThrough, optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
+import { connect } from '../support/clients.js';
+import { optionsThrough, optionsWithOutage } from '../support/in-memory-server.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { pause, untilAborted } from '../support/waiting.js';
 
 const name = 'locks/partner';
 const folder = `${name}/tickets/`;
 
-let server: TestServer;
-let store: RaftdbClient;
 let started: string[];
 
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = connect(server.options());
-  started = [];
-});
+useTestStore();
 
-afterEach(async () => {
-  await closeClients();
-  await server.stop();
-  stopVirtualClock();
+beforeEach(() => {
+  started = [];
 });
 
 /** A caller that has its ticket. Its work lasts until `release()`. */

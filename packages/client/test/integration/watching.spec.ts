@@ -1,26 +1,12 @@
 import { once } from 'node:events';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../src/index.js';
 import type { WatchEvent } from '../../src/index.js';
-import type { TestServer } from '../../src/testing/test-server.js';
-import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
-import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
+import { optionsThrough } from '../support/in-memory-server.js';
+import { server, store, useTestStore } from '../support/test-store.js';
 import { pause } from '../support/waiting.js';
 
-let server: TestServer;
-let store: RaftdbClient;
-
-beforeEach(async () => {
-  startVirtualClock();
-  server = await startTestServer();
-  store = new RaftdbClient(server.options());
-});
-
-afterEach(async () => {
-  await store.close();
-  await server.stop();
-  stopVirtualClock();
-});
+useTestStore();
 
 it('says from where a watch goes on that has missed changes, and leaves out none after that', async () => {
   const { revision: since } = await store.put('a', 1);
