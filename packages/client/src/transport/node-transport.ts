@@ -164,6 +164,11 @@ class NodeAnswer implements HttpAnswer {
   text(): Promise<string> {
     const { response, patience } = this;
     return new Promise((resolve, reject) => {
+      if (response.destroyed) {
+        // No further event will come.
+        reject(response.errored ?? new Error('the response has already ended'));
+        return;
+      }
       const pieces: Buffer[] = [];
       response.on('data', (piece: Buffer) => {
         pieces.push(piece);

@@ -76,6 +76,17 @@ it.each(
   await store.close();
 });
 
+it.each(transports)('by %s: a body that is read only after its request has ended rejects', async (_name, transport) => {
+  const closed = new Deferred<unknown>();
+  const { url } = await faulty((response) => response.on('close', closed.resolve).write('{"revi'));
+  const request = { method: 'GET', base: new URL(url), path: '/', headers: {}, body: null };
+  const ending = new AbortController();
+  const response = await transport.send({ ...request, signal: ending.signal, patienceMs: 60_000, wholeMs: 60_000 });
+  ending.abort();
+  await closed.promise;
+  await expect(response.text()).rejects.toThrow(/aborted/);
+});
+
 it('waits for a lock no longer than for other answers if no node is there', async () => {
   const transport = { send: () => Promise.reject(new Error('refused')), close: () => undefined };
   const store = new RaftdbClient({ endpoints: 'localhost', transport, timeoutMs: 300 });
