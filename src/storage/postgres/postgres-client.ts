@@ -6,10 +6,9 @@ import { nativeError } from '../errors/classify-error.js';
 import type { StorageEvents } from '../errors/storage-events.js';
 import { StorageError, closed } from '../errors/storage.errors.js';
 import type { EntryBatch } from '../sql/batch-codec.js';
-import { LogTables } from '../sql/log-tables.js';
-import type { OpenedLog } from '../sql/log-tables.js';
+import type { OpenedLog } from '../sql/log.repository.js';
 import { NodeTables } from '../sql/node-tables.js';
-import { SnapshotTables } from '../sql/snapshot-tables.js';
+import { SnapshotRepository } from '../sql/snapshot.repository.js';
 import { StorageClient } from '../sql/storage-client.js';
 import { answerCall } from '../sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
@@ -21,10 +20,10 @@ import { LossMark } from './loss-mark.js';
 import { OwnerEpoch } from './owner-epoch.js';
 import { PasswordFile } from './password-file.js';
 import { isTlsRefusal, toPostgresError } from './postgres-error.js';
+import { PostgresLogRepository } from './postgres-log.repository.js';
 import { sessionName } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import type { PostgresSession } from './postgres-session.js';
-import { requireSpace } from './require-space.js';
 import { schemaBytes } from './schema-size.js';
 
 /** The pause between two checks of a session. The checks also keep a proxy from closing it as idle. */
@@ -49,7 +48,7 @@ export class PostgresClient extends StorageClient {
   /** Uses the same session as the log of {@link tables}. */
   private lossMark: LossMark | null = null;
   /** The log of the latest sessions. It knows which writes the server has confirmed. */
-  private latestLog: LogTables | null = null;
+  private latestLog: PostgresLogRepository | null = null;
   /** Whether a write to the log has found no space, and none has been seen since. */
   private lacksSpace = false;
   /** The first sessions that missed a table. */
@@ -94,8 +93,9 @@ export class PostgresClient extends StorageClient {
       throw isReconnect ? this.asOutageIfRotated(error) : error;
     });
     // The former sessions could write until now.
-    this.latestLog = new LogTables(sessions.log, latestLog?.known);
-    const tables = new NodeTables(this.latestLog, new SnapshotTables(sessions.snapshots, warn));
+    const log = new PostgresLogRepository(sessions.log, latestLog?.known);
+    this.latestLog = log;
+    const tables = new NodeTables(log, new SnapshotRepository(sessions.snapshots, warn));
     this.tables = tables;
     tables.snapshots.onVerification = (step) => this.onVerification(step);
     const lossMark = new LossMark(sessions.log, schema);
@@ -106,7 +106,7 @@ export class PostgresClient extends StorageClient {
       }
       const opened = await lossMark.setOnLoss(async () => {
         if (isReconnect) {
-          await this.requireWritable(tables.log, sessions);
+          await this.requireWritable(log, sessions);
         }
         return tables.open(nodeId, take);
       });
@@ -121,13 +121,13 @@ export class PostgresClient extends StorageClient {
   }
 
   /** Only this process can notice lost writes, so it looks for them before it waits for anything. */
-  private async requireWritable(log: LogTables, sessions: PostgresSessions): Promise<void> {
+  private async requireWritable(log: PostgresLogRepository, sessions: PostgresSessions): Promise<void> {
     await log.requireKept();
     if (sessions.weak.length > 0) {
       throw weakServer(sessions.weak, { isOutage: true });
     }
     if (this.lacksSpace) {
-      await requireSpace(sessions.log);
+      await log.requireSpace();
       this.lacksSpace = false;
     }
   }

@@ -1,10 +1,7 @@
 import type { ClientBase, QueryConfig, QueryResultRow } from 'pg';
 import type { DataSource, QueryRunner } from 'typeorm';
 import type { InvariantViolation } from '../../lib/assert.js';
-import type { HardState } from '../../raft/index.js';
 import { StorageError } from '../errors/storage.errors.js';
-import type { EntryBatch } from '../sql/batch-codec.js';
-import { batchColumns, batchValues, hardStateColumns, hardStateValues, replaceHardState } from '../sql/log-rows.js';
 import { SqlSession } from '../sql/sql-session.js';
 import { toPostgresError } from './postgres-error.js';
 
@@ -18,25 +15,6 @@ interface Owner {
 
 /** Locks the owner until the transaction ends: a process that raises the epoch waits for that. */
 const selectOwner = 'SELECT id FROM store_owner WHERE id = 1 AND epoch = $1 AND pg_backend_pid() = $2 FOR SHARE';
-
-const state = (first: number): string =>
-  `state AS (INSERT INTO hard_state (${hardStateColumns}) ` +
-  `SELECT 1, $${first}::bigint, $${first + 1}::text, $${first + 2}::bigint, $${first + 3}::bigint FROM owner ` +
-  `${replaceHardState})`;
-
-const batch = (first: number): string =>
-  `batch AS (INSERT INTO log_batch (${batchColumns}) ` +
-  `SELECT ${Array.from({ length: 7 }, (_, place) => `$${first + place}::bigint`).join(', ')}, ` +
-  `$${first + 7}::bytea FROM owner)`;
-
-const statement = (...parts: readonly string[]): string =>
-  `WITH ${[`owner AS MATERIALIZED (${selectOwner})`, ...parts].join(', ')} SELECT count(*)::int AS owners FROM owner`;
-
-const inserts = {
-  both: statement(state(3), batch(7)),
-  state: statement(state(3)),
-  batch: statement(batch(3)),
-} as const;
 
 /**
  * The function of the server that waits for synchronous standbys. If that wait is cancelled, the commit succeeds with a
@@ -105,21 +83,18 @@ export class PostgresSession extends SqlSession<ClientBase> {
     return Promise.resolve(toPostgresError(thrown));
   }
 
-  async insert(entries: EntryBatch | null, hardState: HardState | null): Promise<void> {
-    if (entries === null && hardState === null) {
-      return;
-    }
-    const form = entries === null ? 'state' : hardState === null ? 'batch' : 'both';
-    const values = this.ownerValues();
-    if (hardState !== null) {
-      values.push(...hardStateValues(hardState));
-    }
-    if (entries !== null) {
-      values.push(...batchValues(entries));
-    }
-    // The server parses and plans a named statement once. TypeORM's runner gives no names.
-    const named = { name: `raftdb_${form}`, text: inserts[form], values };
-    const [row] = await this.query<{ readonly owners: number }>(named);
+  /**
+   * Runs a statement of {@link ownerStatement}, in the open transaction or else in one of its own.
+   *
+   * @param name - Lets the server parse and plan the statement only once. TypeORM's runner gives no names.
+   * @throws StorageError LOCKED if another process has taken over the schema.
+   */
+  async writeAsOwner(name: string, text: string, values: readonly unknown[]): Promise<void> {
+    const [row] = await this.query<{ readonly owners: number }>({
+      name,
+      text,
+      values: [...this.ownerValues(), ...values],
+    });
     requireOne(row?.owners);
   }
 
@@ -144,6 +119,15 @@ function requireOne(owners: number | undefined): void {
   if (owners !== 1) {
     throw takenOver();
   }
+}
+
+/**
+ * One statement that checks the owner and writes, which saves the round trips of a transaction.
+ *
+ * @param writes - Common table expressions that select `FROM owner`. Their parameters begin at `$3`.
+ */
+export function ownerStatement(...writes: readonly string[]): string {
+  return `WITH owner AS MATERIALIZED (${selectOwner}), ${writes.join(', ')} SELECT count(*)::int AS owners FROM owner`;
 }
 
 /** The error of a process that is no longer the owner of its schema. */

@@ -29,7 +29,7 @@ export async function loadLog(session: SqlSession, take: (batch: EntryBatch) => 
   let rows: LogBatchEntity[];
   let below = -1;
   do {
-    rows = await session.rows(LogBatchEntity).find({
+    rows = await session.getRepository(LogBatchEntity).find({
       where: { firstIndex: MoreThan(below) },
       order: { firstIndex: 'ASC' },
       take: rowsPerSlice,
@@ -49,7 +49,7 @@ export async function loadLog(session: SqlSession, take: (batch: EntryBatch) => 
 /** Reads where the log ends, without its entries. */
 export async function loadPosition(session: SqlSession): Promise<LogPosition> {
   const base = await loadBase(session);
-  const [last] = await session.rows(LogBatchEntity).find({
+  const [last] = await session.getRepository(LogBatchEntity).find({
     select: { firstIndex: true, lastIndex: true, lastTerm: true },
     order: { firstIndex: 'DESC' },
     take: 1,
@@ -69,7 +69,7 @@ export function toBatch(row: LogBatchEntity): EntryBatch {
 }
 
 async function loadBase(session: SqlSession): Promise<LogBase> {
-  const row = await session.rows(LogBaseEntity).findOneBy({ id: 1 });
+  const row = await session.getRepository(LogBaseEntity).findOneBy({ id: 1 });
   if (row === null) {
     return { index: 0, term: 0 };
   }
@@ -96,7 +96,7 @@ async function loadHardState(
   session: SqlSession,
   end: { lastIndex: number; lastTerm: number },
 ): Promise<HardState | null> {
-  const row = await session.rows(HardStateEntity).findOneBy({ id: 1 });
+  const row = await session.getRepository(HardStateEntity).findOneBy({ id: 1 });
   if (row === null) {
     if (end.lastIndex > 0) {
       throw corrupt('the term and the vote are missing');

@@ -1,13 +1,13 @@
 import type { NodeId } from '../../raft/index.js';
 import type { EntryBatch } from './batch-codec.js';
-import type { LogTables, OpenedLog } from './log-tables.js';
-import type { SnapshotTables } from './snapshot-tables.js';
+import type { LogRepository, OpenedLog } from './log.repository.js';
+import type { SnapshotRepository } from './snapshot.repository.js';
 
 /** The log and the snapshots of one node, opened and closed together. Each has its own session: snapshots are large. */
 export class NodeTables {
   constructor(
-    readonly log: LogTables,
-    readonly snapshots: SnapshotTables,
+    readonly log: LogRepository,
+    readonly snapshots: SnapshotRepository,
   ) {}
 
   /**

@@ -3,7 +3,7 @@ import { at } from '../../lib/assert.js';
 import type { Entry } from '../../raft/index.js';
 import { encodeBatches } from './batch-codec.js';
 import type { EntryBatch } from './batch-codec.js';
-import type { OpenedLog } from './log-tables.js';
+import type { OpenedLog } from './log.repository.js';
 import { SqlLogStore } from './sql-log-store.js';
 import { StorageClient } from './storage-client.js';
 

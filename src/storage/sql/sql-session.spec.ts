@@ -10,10 +10,6 @@ class FakeSession extends SqlSession {
     return Promise.resolve();
   }
 
-  insert(): Promise<void> {
-    return Promise.resolve();
-  }
-
   protected begin(): Promise<unknown> {
     return this.runner.query('BEGIN');
   }

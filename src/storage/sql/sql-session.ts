@@ -2,11 +2,9 @@ import { setImmediate } from 'node:timers/promises';
 import type { DataSource, EntityTarget, ObjectLiteral, QueryRunner, Repository } from 'typeorm';
 import type { InvariantViolation } from '../../lib/assert.js';
 import { isFull } from '../../ports/outage.js';
-import type { HardState } from '../../raft/index.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { StorageError, closed } from '../errors/storage.errors.js';
 import type { StorageErrorCode } from '../errors/storage.errors.js';
-import type { EntryBatch } from './batch-codec.js';
 
 /** Estimated bytes that a transaction writes besides its data: it writes whole pages. */
 const transactionOverheadBytes = 8 * 1024;
@@ -49,21 +47,13 @@ export abstract class SqlSession<Connection = unknown> {
    */
   protected abstract begin(): Promise<unknown>;
 
-  /**
-   * Appends a batch or stores a hard state, or both, in the open transaction or else in its own. Every write comes
-   * here, so it uses prepared statements of the driver: a statement of TypeORM takes several promises.
-   *
-   * @throws StorageError LOCKED if another process has taken over the data.
-   */
-  abstract insert(batch: EntryBatch | null, hardState: HardState | null): Promise<void>;
-
   /** Called once the number of a start is stored, before any later write. */
   recordStart(_bootNumber: number): Promise<void> {
     return Promise.resolve();
   }
 
-  /** The table of an entity, read and written by this session. */
-  rows<Row extends ObjectLiteral>(entity: EntityTarget<Row>): Repository<Row> {
+  /** TypeORM's repository of an entity, on the connection of this session. */
+  getRepository<Row extends ObjectLiteral>(entity: EntityTarget<Row>): Repository<Row> {
     return this.runner.manager.getRepository(entity);
   }
 
@@ -99,10 +89,14 @@ export abstract class SqlSession<Connection = unknown> {
     this.recordWritten(bytes);
   }
 
-  /** Like {@link insert}, as a transaction within a task. */
-  async append(batch: EntryBatch | null, hardState: HardState | null): Promise<void> {
-    await this.insert(batch, hardState);
-    this.recordWritten(batch?.payload.length ?? 0);
+  /** Counts a committed write towards the next checkpoint. {@link transaction} does so itself. */
+  recordWritten(bytes: number): void {
+    this.uncheckpointedBytes += bytes + transactionOverheadBytes;
+    if (this.uncheckpointedBytes >= this.checkpointBytes && this.closing === null) {
+      this.uncheckpointedBytes = 0;
+      // A checkpoint without space is tried again after as many bytes. Any other failure shows at the next task.
+      this.run(() => this.checkpoint()).catch(() => undefined);
+    }
   }
 
   /**
@@ -172,15 +166,6 @@ export abstract class SqlSession<Connection = unknown> {
         this.failure = error;
       }
       throw error;
-    }
-  }
-
-  private recordWritten(bytes: number): void {
-    this.uncheckpointedBytes += bytes + transactionOverheadBytes;
-    if (this.uncheckpointedBytes >= this.checkpointBytes && this.closing === null) {
-      this.uncheckpointedBytes = 0;
-      // A checkpoint without space is tried again after as many bytes. Any other failure shows at the next task.
-      this.run(() => this.checkpoint()).catch(() => undefined);
     }
   }
 

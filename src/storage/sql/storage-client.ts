@@ -5,7 +5,7 @@ import type { NodeId } from '../../raft/index.js';
 import { StorageError, closed } from '../errors/storage.errors.js';
 import type { StorageEvents } from '../errors/storage-events.js';
 import type { EntryBatch } from './batch-codec.js';
-import type { OpenedLog } from './log-tables.js';
+import type { OpenedLog } from './log.repository.js';
 import type { CallName, CallResult, CallValues } from './table-calls.js';
 
 /** Calls whose failure says nothing about the log: the caller decides what to do. */

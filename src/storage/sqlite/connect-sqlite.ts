@@ -6,14 +6,15 @@ import { explainShortage } from '../errors/explain-shortage.js';
 import { InitialLog } from '../migrations/1-initial-log.js';
 import { InitialSnapshot } from '../migrations/1-initial-snapshot.js';
 import { RowChecksums } from '../migrations/2-row-checksums.js';
-import { LogTables, logEntities } from '../sql/log-tables.js';
+import { logEntities } from '../sql/log.repository.js';
 import { migrate } from '../sql/migrate.js';
 import { NodeTables } from '../sql/node-tables.js';
-import { SnapshotTables, snapshotEntities } from '../sql/snapshot-tables.js';
+import { SnapshotRepository, snapshotEntities } from '../sql/snapshot.repository.js';
 import { prepareDataDirectory, sizeOf } from './data-directory.js';
 import { logFile, snapshotFile } from './data-files.js';
 import { finishSettingAside } from './set-files-aside.js';
 import { sqliteAddon } from './sqlite-addon.js';
+import { SqliteLogRepository } from './sqlite-log.repository.js';
 import { SqliteSession, prepareSqlite } from './sqlite-session.js';
 import type { SqliteConnection } from './sqlite-connection.js';
 import { markWithoutWal, requireLaterStart, setDamagedWalAside } from './wal-marker.js';
@@ -44,7 +45,7 @@ export async function connectSqlite(dataDir: string, warn: (message: string) => 
   try {
     setDamagedWalAside(resolve(dataDir, snapshotFile), warn);
     const snapshots = await openSession(sqliteSnapshotOptions(dataDir));
-    return new NodeTables(new LogTables(log), new SnapshotTables(snapshots, warn));
+    return new NodeTables(new SqliteLogRepository(log), new SnapshotRepository(snapshots, warn));
   } catch (error) {
     await log.dataSource.destroy();
     throw toStorageError(error);

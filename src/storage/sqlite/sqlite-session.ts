@@ -1,13 +1,10 @@
 import type { InvariantViolation } from '../../lib/assert.js';
 import { isFull } from '../../ports/outage.js';
-import type { HardState } from '../../raft/index.js';
 import { explainShortage } from '../errors/explain-shortage.js';
 import { StorageError } from '../errors/storage.errors.js';
-import type { EntryBatch } from '../sql/batch-codec.js';
-import { batchColumns, batchValues, hardStateColumns, hardStateValues, replaceHardState } from '../sql/log-rows.js';
 import { SqlSession } from '../sql/sql-session.js';
 import { readValue } from './sqlite-connection.js';
-import type { SqliteConnection, SqliteStatement } from './sqlite-connection.js';
+import type { SqliteConnection } from './sqlite-connection.js';
 import { giveBackPages } from './unused-space.js';
 import { checkpointMarked, clearMark } from './wal-marker.js';
 
@@ -58,7 +55,6 @@ export function prepareSqlite(connection: SqliteConnection): void {
 export class SqliteSession extends SqlSession<SqliteConnection> {
   /** Log and snapshots share a thread, so a write waits for either's checkpoint: 16 MiB take 40 ms, one takes 3 ms. */
   protected override readonly checkpointBytes = MIB;
-  private statements: ReturnType<typeof prepareStatements> | null = null;
   /** Number of the current start; null for a database whose starts are not counted. */
   private bootNumber: number | null = null;
 
@@ -110,34 +106,6 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
     return this.runner.query('BEGIN IMMEDIATE');
   }
 
-  insert(batch: EntryBatch | null, hardState: HardState | null): Promise<void> {
-    const { begin, insertBatch, putHardState, commit, rollback } = (this.statements ??= prepareStatements(
-      this.connection,
-    ));
-    // A single statement is a transaction by itself.
-    const needsTransaction = batch !== null && hardState !== null && !this.connection.inTransaction;
-    if (needsTransaction) {
-      begin.run();
-    }
-    try {
-      if (batch !== null) {
-        insertBatch.run(...batchValues(batch));
-      }
-      if (hardState !== null) {
-        putHardState.run(...hardStateValues(hardState));
-      }
-      if (needsTransaction) {
-        commit.run();
-      }
-    } catch (error) {
-      if (needsTransaction) {
-        undo(rollback);
-      }
-      throw error;
-    }
-    return Promise.resolve();
-  }
-
   /** Copies the WAL into the database, so that the next write starts the WAL over: its size stays bounded. */
   protected override async checkpoint(): Promise<void> {
     const copy = (): void => {
@@ -161,28 +129,6 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
 
   protected override finish(): void {
     clearMark(this.connection);
-  }
-}
-
-/** The texts of the statements never change, so SQLite compiles each only once. */
-function prepareStatements(connection: SqliteConnection) {
-  return {
-    begin: connection.prepare('BEGIN IMMEDIATE'),
-    insertBatch: connection.prepare(`INSERT INTO log_batch (${batchColumns}) VALUES (?, ?, ?, ?, ?, ?, ?, ?)`),
-    putHardState: connection.prepare(
-      `INSERT INTO hard_state (${hardStateColumns}) VALUES (1, ?, ?, ?, ?) ${replaceHardState}`,
-    ),
-    commit: connection.prepare('COMMIT'),
-    rollback: connection.prepare('ROLLBACK'),
-  };
-}
-
-/** After some errors SQLite has rolled back by itself. An error of the rollback says less than the one before it. */
-function undo(rollback: SqliteStatement): void {
-  try {
-    rollback.run();
-  } catch {
-    return;
   }
 }
 

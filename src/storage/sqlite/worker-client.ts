@@ -7,7 +7,7 @@ import type { NodeId } from '../../raft/index.js';
 import type { StorageEvents } from '../errors/storage-events.js';
 import { StorageError } from '../errors/storage.errors.js';
 import type { EntryBatch } from '../sql/batch-codec.js';
-import type { OpenedLog } from '../sql/log-tables.js';
+import type { OpenedLog } from '../sql/log.repository.js';
 import { StorageClient } from '../sql/storage-client.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { takeWorker } from './prepared-worker.js';

@@ -3,7 +3,7 @@ import { MessageChannel, parentPort, workerData } from 'node:worker_threads';
 import { assert } from '../../lib/assert.js';
 import type { NodeId } from '../../raft/index.js';
 import { closed } from '../errors/storage.errors.js';
-import type { OpenedLog } from '../sql/log-tables.js';
+import type { OpenedLog } from '../sql/log.repository.js';
 import type { NodeTables } from '../sql/node-tables.js';
 import { answerCall } from '../sql/table-calls.js';
 import { connectSqlite } from './connect-sqlite.js';

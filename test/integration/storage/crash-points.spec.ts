@@ -6,11 +6,11 @@ import type { DataSource } from 'typeorm';
 import type { LogStore, LogWrite, StoredLog } from '../../../src/ports/log-store.port.js';
 import type { NodeId } from '../../../src/raft/index.js';
 import type { EntryBatch } from '../../../src/storage/sql/batch-codec.js';
-import { LogTables } from '../../../src/storage/sql/log-tables.js';
-import type { OpenedLog } from '../../../src/storage/sql/log-tables.js';
+import type { LogRepository, OpenedLog } from '../../../src/storage/sql/log.repository.js';
 import { NodeTables } from '../../../src/storage/sql/node-tables.js';
 import { SqlLogStore } from '../../../src/storage/sql/sql-log-store.js';
 import { StorageClient } from '../../../src/storage/sql/storage-client.js';
+import { SqliteLogRepository } from '../../../src/storage/sqlite/sqlite-log.repository.js';
 import { answerCall } from '../../../src/storage/sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../../../src/storage/sql/table-calls.js';
 import { openSession, sqliteLogOptions } from '../../../src/storage/sqlite/connect-sqlite.js';
@@ -52,7 +52,7 @@ function summary({ entries: stored, hardState: state, identity }: StoredLog): st
 
 /** Reaches the tables of a log that has no snapshots beside it. */
 class LogAlone extends StorageClient {
-  constructor(private readonly log: LogTables) {
+  constructor(private readonly log: LogRepository) {
     super({ onWarning: () => undefined, onFailure: () => undefined });
   }
 
@@ -96,7 +96,7 @@ describe('a log that is opened after a crash', () => {
   async function storeIn(directory: string) {
     const session = await openSession(sqliteLogOptions(directory));
     dataSources.push(session.dataSource);
-    return { log: new SqlLogStore(new LogAlone(new LogTables(session))), dataSource: session.dataSource };
+    return { log: new SqlLogStore(new LogAlone(new SqliteLogRepository(session))), dataSource: session.dataSource };
   }
 
   /** What a crash would leave of `live` is copied before each statement. */

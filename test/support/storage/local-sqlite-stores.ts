@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../src/raft/index.js';
 import { closed } from '../../../src/storage/errors/storage.errors.js';
 import type { EntryBatch } from '../../../src/storage/sql/batch-codec.js';
-import type { OpenedLog } from '../../../src/storage/sql/log-tables.js';
+import type { OpenedLog } from '../../../src/storage/sql/log.repository.js';
 import type { NodeTables } from '../../../src/storage/sql/node-tables.js';
 import { SqlLogStore } from '../../../src/storage/sql/sql-log-store.js';
 import { SqlSnapshotStore } from '../../../src/storage/sql/sql-snapshot-store.js';

@@ -8,7 +8,7 @@ export const storageMutants: readonly Mutant[] = [
     bug: 'Batches after the one that a conflict replaces stay in the stored log.',
     edits: [
       {
-        file: 'src/storage/sql/log-tables.ts',
+        file: 'src/storage/sql/log.repository.ts',
         before: 'delete({ firstIndex: MoreThanOrEqual(index) })',
         after: 'delete({ firstIndex: index })',
       },
@@ -20,7 +20,7 @@ export const storageMutants: readonly Mutant[] = [
     bug: 'Entries and hard state of one write are two transactions.',
     edits: [
       {
-        file: 'src/storage/sql/log-tables.ts',
+        file: 'src/storage/sql/log.repository.ts',
         before: '        await this.replaceEntries(write, before);\n',
         after:
           '        await this.replaceEntries(write, before);\n' +

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { LessThanOrEqual, MoreThanOrEqual } from 'typeorm';
+import type { Repository } from 'typeorm';
 import { assert } from '../../lib/assert.js';
 import { isLaterEpoch } from '../../lib/cluster-epoch.js';
 import type { StoredIdentity } from '../../ports/log-store.port.js';
@@ -41,12 +42,15 @@ export interface FoundLog {
 
 /**
  * The log of a node in its tables, one row per batch. Every write is one transaction. The contract of the methods is
- * that of `LogStore`.
+ * that of `LogStore`. A subclass for each database implements {@link LogRepository.append}.
  *
- * After a failed write the end of the log is in doubt: calls are refused until {@link LogTables.open} has read it
+ * After a failed write the end of the log is in doubt: calls are refused until {@link LogRepository.open} has read it
  * again.
  */
-export class LogTables {
+export abstract class LogRepository<Session extends SqlSession = SqlSession> {
+  private readonly batches: Repository<LogBatchEntity>;
+  private readonly bases: Repository<LogBaseEntity>;
+  private readonly identities: Repository<NodeIdentityEntity>;
   private position: LogPosition | null = null;
   /** The position if the write that failed is stored nevertheless. */
   private doubtful: LogPosition | null = null;
@@ -55,9 +59,12 @@ export class LogTables {
 
   /** @param known - The log must be at one of these positions, since a confirmed write must not be lost. Empty: any. */
   constructor(
-    private readonly session: SqlSession,
+    protected readonly session: Session,
     known: readonly LogPosition[] = [],
   ) {
+    this.batches = session.getRepository(LogBatchEntity);
+    this.bases = session.getRepository(LogBaseEntity);
+    this.identities = session.getRepository(NodeIdentityEntity);
     [this.position = null, this.doubtful = null] = known;
   }
 
@@ -76,7 +83,7 @@ export class LogTables {
     approve: (found: FoundLog) => Promise<void> = () => Promise.resolve(),
   ): Promise<OpenedLog> {
     return this.session.run(async () => {
-      const found = await this.session.rows(NodeIdentityEntity).findOneBy({ id: 1 });
+      const found = await this.identities.findOneBy({ id: 1 });
       requireOwner(found, nodeId);
       const position = await loadLog(this.session, take);
       requireKept(this.known, position);
@@ -127,6 +134,14 @@ export class LogTables {
     return this.session.close();
   }
 
+  /**
+   * Appends a batch or stores a hard state, or both, in the open transaction or else in one of its own. Every write
+   * comes here, so it uses prepared statements of the driver instead of `Repository.insert` (ADR 14).
+   *
+   * @throws StorageError LOCKED if another process has taken over the data.
+   */
+  protected abstract append(batch: EntryBatch | null, hardState: HardState | null): Promise<void>;
+
   /** Runs a change of the stored log. If it fails, the position is in doubt. */
   private change(task: (position: LogPosition) => Promise<void>): Promise<void> {
     return this.session.run(async () => {
@@ -158,7 +173,8 @@ export class LogTables {
     // Nobody else writes to the log, so its end is known, and an append needs to delete nothing first.
     const isAppending = reset === null && (first === null || first.firstIndex === before.lastIndex + 1);
     if (isAppending && batches.length <= 1 && identity === null) {
-      await this.session.append(first, hardState);
+      await this.append(first, hardState);
+      this.session.recordWritten(first?.payload.length ?? 0);
     } else {
       const bytes = batches.reduce((sum, batch) => sum + batch.payload.length, 0);
       await this.session.transaction(bytes, async () => {
@@ -166,7 +182,7 @@ export class LogTables {
           await this.putIdentity(identity);
         }
         await this.replaceEntries(write, before);
-        await this.session.insert(null, hardState);
+        await this.append(null, hardState);
       });
     }
     this.position = after;
@@ -182,33 +198,34 @@ export class LogTables {
       await this.cutAt(first.firstIndex);
     }
     for (const batch of batches) {
-      await this.session.insert(batch, null);
+      await this.append(batch, null);
     }
   }
 
   /** Removes the entries at or above `index`, also those in a batch that begins below it. */
   private async cutAt(index: LogIndex): Promise<void> {
-    const row = await this.session
-      .rows(LogBatchEntity)
-      .findOne({ where: { firstIndex: LessThanOrEqual(index) }, order: { firstIndex: 'DESC' } });
+    const row = await this.batches.findOne({
+      where: { firstIndex: LessThanOrEqual(index) },
+      order: { firstIndex: 'DESC' },
+    });
     const kept =
       row !== null && row.firstIndex < index && row.lastIndex >= index ? cutBatch(toBatch(row), index) : null;
     await this.removeFrom(kept?.firstIndex ?? index);
-    await this.session.insert(kept, null);
+    await this.append(kept, null);
   }
 
   private async removeFrom(index: LogIndex): Promise<void> {
-    await this.session.rows(LogBatchEntity).delete({ firstIndex: MoreThanOrEqual(index) });
+    await this.batches.delete({ firstIndex: MoreThanOrEqual(index) });
   }
 
   private async putBase(base: LogBase): Promise<void> {
     const row = { id: 1, baseIndex: base.index, baseTerm: base.term, checksum: baseChecksum(base) };
-    await this.session.rows(LogBaseEntity).upsert(row, ['id']);
+    await this.bases.upsert(row, ['id']);
   }
 
   private async putIdentity(identity: StoredIdentity): Promise<void> {
     const row = { id: 1, ...identity, checksum: identityChecksum(identity) };
-    await this.session.rows(NodeIdentityEntity).upsert(row, ['id']);
+    await this.identities.upsert(row, ['id']);
   }
 
   /**
@@ -218,7 +235,7 @@ export class LogTables {
    */
   private async compactSlice(index: LogIndex): Promise<boolean> {
     const position = this.openPosition();
-    const lowest = await this.session.rows(LogBatchEntity).find({
+    const lowest = await this.batches.find({
       select: { firstIndex: true, lastIndex: true, lastTerm: true, byteLength: true },
       where: { firstIndex: LessThanOrEqual(index) },
       order: { firstIndex: 'ASC' },
@@ -238,7 +255,7 @@ export class LogTables {
     }
     const base = { index: last.lastIndex, term: last.lastTerm };
     await this.session.transaction(0, async () => {
-      await this.session.rows(LogBatchEntity).delete({ firstIndex: LessThanOrEqual(last.firstIndex) });
+      await this.batches.delete({ firstIndex: LessThanOrEqual(last.firstIndex) });
       await this.putBase(base);
     });
     this.position = { ...position, base };

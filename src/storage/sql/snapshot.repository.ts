@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { Between, In, MoreThan } from 'typeorm';
+import type { Repository } from 'typeorm';
 import { assert } from '../../lib/assert.js';
 import { ignoreVerification } from '../../ports/snapshot-store.port.js';
 import type { SnapshotDraft } from '../../ports/snapshot-store.port.js';
@@ -8,7 +9,7 @@ import { SnapshotChunkEntity } from '../entities/snapshot-chunk.entity.js';
 import { SnapshotOwnerEntity } from '../entities/snapshot-owner.entity.js';
 import { SnapshotEntity } from '../entities/snapshot.entity.js';
 import { StorageError, corrupt } from '../errors/storage.errors.js';
-import type { FoundLog } from './log-tables.js';
+import type { FoundLog } from './log.repository.js';
 import { chunkChecksum, draftColumns, requireKnownFormat, toColumns, toMetadata } from './snapshot-record.js';
 import type { EncodedMetadata } from './snapshot-record.js';
 import type { SqlSession } from './sql-session.js';
@@ -37,9 +38,12 @@ interface Draft {
  *
  * Only a commit waits for the disk. It makes the chunks of the draft durable, and earlier deletions too.
  */
-export class SnapshotTables {
+export class SnapshotRepository {
   /** See `SnapshotStore.onVerification`. */
   onVerification = ignoreVerification;
+  private readonly snapshots: Repository<SnapshotEntity>;
+  private readonly chunks: Repository<SnapshotChunkEntity>;
+  private readonly owners: Repository<SnapshotOwnerEntity>;
   private readonly drafts = new Map<SnapshotDraft, Draft>();
   /** Ids of complete snapshots whose chunks all match: this process has written or verified them. */
   private readonly verified = new Set<number>();
@@ -50,7 +54,11 @@ export class SnapshotTables {
   constructor(
     readonly session: SqlSession,
     private readonly warn: (message: string) => void,
-  ) {}
+  ) {
+    this.snapshots = session.getRepository(SnapshotEntity);
+    this.chunks = session.getRepository(SnapshotChunkEntity);
+    this.owners = session.getRepository(SnapshotOwnerEntity);
+  }
 
   /**
    * Checks that the snapshots belong to the log and that an undamaged one holds the entries before it, without changes.
@@ -59,7 +67,7 @@ export class SnapshotTables {
    */
   async requireFit({ instanceId, base }: FoundLog): Promise<void> {
     await this.session.run(async () => {
-      const owner = await this.session.rows(SnapshotOwnerEntity).findOneBy({ id: 1 });
+      const owner = await this.owners.findOneBy({ id: 1 });
       if (owner !== null && owner.instanceId !== instanceId) {
         throw corrupt('the snapshots belong to another log, which is missing');
       }
@@ -74,17 +82,16 @@ export class SnapshotTables {
   /** Prepares the snapshots of `instanceId` after {@link requireFit}, and drops drafts and chunks that a crash left. */
   async open(instanceId: InstanceId): Promise<void> {
     await this.session.run(async () => {
-      const owners = this.session.rows(SnapshotOwnerEntity);
-      const owner = await owners.findOneBy({ id: 1 });
-      const rows = await this.rows.find();
+      const owner = await this.owners.findOneBy({ id: 1 });
+      const rows = await this.snapshots.find();
       const ids = rows.map((row) => row.id);
       const stray = (await this.idsOfChunks()).filter((id) => !ids.includes(id));
       await this.session.transaction(0, async () => {
         if (owner === null) {
-          await owners.insert({ id: 1, instanceId });
+          await this.owners.insert({ id: 1, instanceId });
         }
         for (const id of stray) {
-          await this.rows.insert({ id, state: 'dropped', ...draftColumns });
+          await this.snapshots.insert({ id, state: 'dropped', ...draftColumns });
         }
         await this.drop(rows.filter((row) => row.state !== 'complete').map((row) => row.id));
       });
@@ -117,7 +124,7 @@ export class SnapshotTables {
       this.nextId += 1;
       await this.session.transaction(0, async () => {
         await this.forget(draft);
-        await this.rows.insert({ id, state: draft, ...draftColumns });
+        await this.snapshots.insert({ id, state: draft, ...draftColumns });
       });
       this.drafts.set(draft, { id, nextChunk: 0, byteCount: 0 });
     });
@@ -145,7 +152,7 @@ export class SnapshotTables {
       assert(byteCount === metadata.byteCount, 'a snapshot has the bytes that it claims');
       await this.session.setDurable(true);
       await this.session.transaction(0, async () => {
-        await this.rows.update({ id }, { state: 'complete', ...toColumns(id, metadata) });
+        await this.snapshots.update({ id }, { state: 'complete', ...toColumns(id, metadata) });
         await this.drop(await this.outdated());
       });
       await this.session.setDurable(false);
@@ -185,14 +192,6 @@ export class SnapshotTables {
     return this.session.close();
   }
 
-  private get rows() {
-    return this.session.rows(SnapshotEntity);
-  }
-
-  private get chunks() {
-    return this.session.rows(SnapshotChunkEntity);
-  }
-
   private openDraft(draft: SnapshotDraft): Draft {
     const open = this.drafts.get(draft);
     assert(open !== undefined, `no ${draft} snapshot was begun`);
@@ -208,7 +207,7 @@ export class SnapshotTables {
   /** Complete snapshots that are not known to be damaged, newest first. */
   private async complete(): Promise<SnapshotEntity[]> {
     const order = { lastIncludedIndex: 'DESC', id: 'DESC' } as const;
-    const rows = await this.rows.find({ where: { state: 'complete' }, order });
+    const rows = await this.snapshots.find({ where: { state: 'complete' }, order });
     return rows.filter((row) => !this.damaged.has(row.id));
   }
 
@@ -229,7 +228,7 @@ export class SnapshotTables {
   /** Makes snapshots invisible at once. Their chunks are deleted later, in slices. */
   private async drop(ids: readonly number[]): Promise<void> {
     if (ids.length > 0) {
-      await this.rows.update({ id: In(ids) }, { state: 'dropped' });
+      await this.snapshots.update({ id: In(ids) }, { state: 'dropped' });
     }
   }
 
@@ -298,7 +297,7 @@ export class SnapshotTables {
 
   /** @returns Whether there is more to delete. */
   private async sweepSlice(): Promise<boolean> {
-    const dropped = await this.rows.findOneBy({ state: 'dropped' });
+    const dropped = await this.snapshots.findOneBy({ state: 'dropped' });
     if (dropped === null) {
       return false;
     }
@@ -310,7 +309,7 @@ export class SnapshotTables {
     });
     await this.session.transaction(0, () =>
       last === undefined
-        ? this.rows.delete({ id: dropped.id })
+        ? this.snapshots.delete({ id: dropped.id })
         : this.chunks.delete({ snapshotId: dropped.id, chunk: MoreThan(last.chunk - chunksPerSlice) }),
     );
     return true;
