@@ -50,11 +50,6 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
     };
   }
 
-  /** Name of this node; null before {@link TcpPeerTransport.identify}. */
-  get nodeId(): NodeId | null {
-    return this.links.identity?.nodeId ?? null;
-  }
-
   override identify(identity: LocalIdentity): void {
     const former = this.links.identity;
     this.links.identity = identity;
@@ -154,8 +149,8 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
       versions: () => versionsAt(this.links.requiredLevel),
       options: this.options,
       stats: this.stats,
-      receive: (packet) => {
-        this.server.receive(packet);
+      receive: (frame) => {
+        this.server.receive(frame);
       },
       refused: (peerId) => {
         if (this.links.find(peerId, null) === null) {

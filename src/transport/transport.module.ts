@@ -4,7 +4,7 @@ import { AcceptedLinks } from './links/accepted-links.js';
 import { PeerServer } from './links/peer-server.js';
 import { PeerStats } from './links/peer-stats.js';
 import { PeerMetrics } from './peer-metrics.js';
-import { RaftMessageHandler } from './raft-message.handler.js';
+import { RaftController } from './raft.controller.js';
 import { TcpPeerTransport } from './tcp-peer-transport.js';
 import { TRANSPORT_OPTIONS } from './links/transport-options.js';
 import type { TransportOptions } from './links/transport-options.js';
@@ -14,18 +14,18 @@ const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<TransportOptio
 }).build();
 
 /**
- * Peer messages over Nest's TCP transport: {@link PeerTransport} to send and receive, and {@link PeerServer} for
- * `connectMicroservice`.
+ * Peer RPCs over Nest's TCP transport. {@link PeerServer} is the strategy for `connectMicroservice`, {@link RaftController}
+ * receives the messages, and {@link PeerTransport} connects both directions to consensus.
  */
 @Global()
 @Module({
+  controllers: [RaftController],
   providers: [
     PeerStats,
     PeerMetrics,
     AcceptedLinks,
     PeerServer,
     TcpPeerTransport,
-    RaftMessageHandler,
     { provide: PeerTransport, useExisting: TcpPeerTransport },
   ],
   exports: [PeerTransport, PeerServer],

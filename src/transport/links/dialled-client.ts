@@ -4,7 +4,7 @@ import { socketLookup } from '../../dns/name-resolver.js';
 import type { Address } from '../../lib/address.js';
 import type { Certificates } from '../../tls/certificates.js';
 import { FrameSocket, frameSocketClass } from './frame-socket.js';
-import type { InboundPacket, LinkSetup } from './frame-socket.js';
+import type { InboundFrame, LinkSetup } from './frame-socket.js';
 
 /**
  * Nest's TCP client for one connection. It dials once, and logs nothing: the socket notifies `setup.owner` of what happens.
@@ -18,7 +18,7 @@ export class DialledClient extends ClientTCP {
     address: Address,
     certificates: Certificates | null,
     setup: LinkSetup,
-    private readonly receive: (packet: InboundPacket) => void,
+    private readonly receive: (frame: InboundFrame) => void,
   ) {
     super({
       host: address.host,
@@ -37,8 +37,8 @@ export class DialledClient extends ClientTCP {
     this.connect().catch(() => undefined);
   }
 
-  override handleResponse(packet: InboundPacket): Promise<void> {
-    this.receive(packet);
+  override handleResponse(frame: InboundFrame): Promise<void> {
+    this.receive(frame);
     return Promise.resolve();
   }
 

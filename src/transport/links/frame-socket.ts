@@ -16,25 +16,16 @@ import type { PeerStats } from './peer-stats.js';
 import { closeGraceMs, socketBytesMax } from './transport-options.js';
 import type { TransportOptions } from './transport-options.js';
 
-/** The Nest pattern of every message of a peer. */
-export const peerPattern = 'raft';
-
 const keepAliveDelayMs = 5000;
 
 /** Copying a payload of up to this length behind its header costs less than a second write to the stream. */
 const joinedBytesMax = 2048;
 
-/** A message as it travels through Nest on its way in. */
+/** What a connection emits as `message`. */
 export interface InboundFrame {
   readonly link: FrameSocket;
   /** Not shared with other frames; views of it may be kept. */
   readonly payload: Uint8Array;
-}
-
-/** What a connection emits as `message`. */
-export interface InboundPacket {
-  readonly pattern: string;
-  readonly data: InboundFrame;
 }
 
 /** Why a connection ended. `closed`: one of the sides closed it without an error. */
@@ -225,8 +216,7 @@ export class FrameSocket extends TcpSocket {
       const { stats } = this.setup;
       stats.framesReceived += 1;
       stats.bytesReceived += frameHeaderBytes + payload.length;
-      const packet: InboundPacket = { pattern: peerPattern, data: { link: this, payload } };
-      this.socket.emit('message', packet);
+      this.socket.emit('message', { link: this, payload } satisfies InboundFrame);
     }
     return this.isOpen;
   }

@@ -3,7 +3,7 @@ import type { PeerMessage } from '../../ports/member-messages.js';
 import type { NodeId } from '../../raft/index.js';
 import { Backoff } from '../../lib/backoff.js';
 import { DialledClient } from './dialled-client.js';
-import type { FrameSocket, InboundPacket, LinkEnd } from './frame-socket.js';
+import type { FrameSocket, InboundFrame, LinkEnd } from './frame-socket.js';
 import { diallerHandshake } from './handshake.js';
 import type { ChannelKind, Hello, ProtocolVersions } from '../wire/hello.js';
 import { encodeMessage, isKnownTo } from '../wire/message-codec.js';
@@ -21,7 +21,7 @@ export interface DialContext {
   readonly options: TransportOptions;
   readonly stats: PeerStats;
   /** Takes the packets that arrive on a dialled connection. */
-  readonly receive: (packet: InboundPacket) => void;
+  readonly receive: (frame: InboundFrame) => void;
   /** Called when the host of a peer refuses a dial and no dialled connection to it is up. */
   readonly refused: (peerId: NodeId) => void;
 }
@@ -143,9 +143,9 @@ export class PeerChannel {
         options,
         stats,
       },
-      (packet) => {
+      (frame) => {
         this.lastUsedMs = performance.now();
-        this.context.receive(packet);
+        this.context.receive(frame);
       },
     );
     this.client = client;

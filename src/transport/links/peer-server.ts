@@ -1,11 +1,14 @@
 import type { Socket } from 'node:net';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { ServerTCP } from '@nestjs/microservices';
+import { assert } from '../../lib/assert.js';
 import { isNamed } from '../../tls/certificate-names.js';
 import { MixedPort } from '../../tls/mixed-port.js';
 import { AcceptedLinks } from './accepted-links.js';
+import { stopProcess } from './fatal-error.filter.js';
 import { FrameSocket, frameSocketClass } from './frame-socket.js';
-import type { InboundPacket } from './frame-socket.js';
+import type { InboundFrame } from './frame-socket.js';
+import { readMessage } from './read-message.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './transport-options.js';
 import type { PeerTls, TransportOptions } from './transport-options.js';
@@ -68,19 +71,29 @@ export class PeerServer extends ServerTCP {
     if (link instanceof FrameSocket) {
       this.links.add(link);
     }
-    link.on('message', (packet: InboundPacket) => {
-      this.receive(packet);
+    link.on('message', (frame: InboundFrame) => {
+      this.receive(frame);
     });
   }
 
   /**
-   * Hands a packet to the handler of its pattern, which has run when this returns. Packets of connections that this node
+   * Passes the message of a frame to `RaftController`. Its type is the pattern. Frames of connections that this node
    * dialled come here too.
    *
-   * Nest's own way there takes a dozen promises, for pipes, guards and streams that no peer needs (ADR 14).
+   * It calls the handler that Nest has registered, because `handleMessage` costs too much (ADR 14).
    */
-  receive({ pattern, data }: InboundPacket): void {
-    void this.messageHandlers.get(pattern)?.(data);
+  receive(frame: InboundFrame): void {
+    try {
+      const message = readMessage(frame, this.links.identity?.nodeId ?? null);
+      if (message !== null) {
+        const handler = this.messageHandlers.get(message.type);
+        assert(handler !== undefined, 'every type of message has a handler');
+        void handler(message);
+      }
+    } catch (error) {
+      // The connection would only close.
+      stopProcess(error);
+    }
   }
 
   private securePort({ certificates, names, takesPlain }: PeerTls, handshakeTimeoutMs: number): MixedPort {

@@ -10,7 +10,6 @@ import type { ForeignGreeting } from '../../../src/ports/peer-transport.port.js'
 import { Configuration } from '../../../src/raft/index.js';
 import type { PeerMessage } from '../../../src/ports/member-messages.js';
 import type { Member } from '../../../src/raft/index.js';
-import { peerPattern } from '../../../src/transport/links/frame-socket.js';
 import type { InboundFrame } from '../../../src/transport/links/frame-socket.js';
 import { encodeMessage } from '../../../src/transport/wire/message-codec.js';
 import { PeerServer } from '../../../src/transport/links/peer-server.js';
@@ -103,7 +102,7 @@ export class TestPeer {
   deliver(message: PeerMessage): void {
     const peer = { nodeId: message.from, instanceId: message.fromInstance };
     const frame: unknown = { link: { isOpen: true, peer }, payload: encodeMessage(message) };
-    this.app.get(PeerServer).receive({ pattern: peerPattern, data: frame as InboundFrame });
+    this.app.get(PeerServer).receive(frame as InboundFrame);
   }
 
   get stats(): PeerStats {

@@ -1,9 +1,12 @@
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import fc from 'fast-check';
 import { Configuration } from '../../../src/raft/index.js';
 import type { PeerMessage } from '../../../src/ports/member-messages.js';
 import type { AppendEntries } from '../../../src/raft/index.js';
 import { Backoff } from '../../../src/lib/backoff.js';
 import { until } from '../../support/eventually.js';
+import { arbitraryMessages } from '../../support/transport/arbitrary-message.js';
 import { LogLines, TestPeer } from './peers.js';
 
 const MIB = 1024 * 1024;
@@ -99,6 +102,21 @@ describe('peers that know each other', () => {
       expect(received).toHaveLength(2);
       expect(received).toEqual(expect.arrayContaining(expected));
     }
+  });
+
+  it('deliver every type of message, in the order of arrival and before the next turn of the event loop', async () => {
+    const [a] = await pair();
+    const ofEachType = Object.values(arbitraryMessages).flatMap((messages) =>
+      fc.sample(messages, { numRuns: 1, seed: 1 }),
+    );
+    const arrived = [...ofEachType, ...ofEachType.toReversed()];
+    const nextTurn = setImmediate();
+    for (const message of arrived) {
+      a.deliver({ ...message, from: 'b', fromInstance: 'b-disk', to: 'a' });
+    }
+    await nextTurn;
+
+    expect(a.received.map(({ type }) => type)).toEqual(arrived.map(({ type }) => type));
   });
 
   it('deliver in the order of sending, each message once, however they are cut on their way', async () => {
@@ -367,7 +385,7 @@ describe('start and stop', () => {
     });
   });
 
-  // The connection would take it for its own, and the node go on with a state that is broken.
+  // Nest would log it, and the node would continue with a broken state.
   it('an error of the handler is thrown where it stops the process', async () => {
     const [a] = await pair();
     const broken = new Error('a broken invariant');
@@ -377,6 +395,7 @@ describe('start and stop', () => {
     const later: unknown[] = [];
     const nextTick = jest.spyOn(process, 'nextTick').mockImplementation((action) => later.push(action));
     a.deliver({ type: 'timeoutNow', from: 'b', fromInstance: 'b-disk', to: 'a', term: 1 });
+    await setImmediate();
     nextTick.mockRestore();
 
     expect(later).toHaveLength(1);

@@ -1,0 +1,64 @@
+import { Controller, UseFilters } from '@nestjs/common';
+import { EventPattern, Payload } from '@nestjs/microservices';
+import type { PeerMessage, PeerMessageType } from '../ports/member-messages.js';
+import { FatalErrorFilter } from './links/fatal-error.filter.js';
+import { TcpPeerTransport } from './tcp-peer-transport.js';
+
+/**
+ * Receives the RPCs of peers, and passes them to the Raft loop. Responses are events too: Raft repeats whatever is lost,
+ * so no sender waits for one.
+ *
+ * A guard, pipe or interceptor must apply to the whole class. On a single method, it would let other messages overtake.
+ */
+@Controller()
+@UseFilters(FatalErrorFilter)
+export class RaftController {
+  constructor(private readonly transport: TcpPeerTransport) {}
+
+  /** Votes and pre-votes (Raft paper §5.2), and the request to campaign at once (Ongaro 2014 §3.10). See `raft/election/`. */
+  @EventPattern<PeerMessageType[]>(['requestVote', 'requestVoteResponse', 'timeoutNow'])
+  requestVote(@Payload() message: PeerMessage): void {
+    this.transport.deliver(message);
+  }
+
+  /** Log replication and heartbeats (Raft paper §5.3). See `raft/replication/`. */
+  @EventPattern<PeerMessageType[]>(['appendEntries', 'appendEntriesResponse', 'heartbeat', 'heartbeatResponse'])
+  appendEntries(@Payload() message: PeerMessage): void {
+    this.transport.deliver(message);
+  }
+
+  /** Catching up from a snapshot (Raft paper §7). */
+  @EventPattern<PeerMessageType[]>(['installSnapshot', 'installSnapshotResponse'])
+  installSnapshot(@Payload() message: PeerMessage): void {
+    this.transport.deliver(message);
+  }
+
+  /** The writes, reads and watches that a follower passes to the leader for its clients. */
+  @EventPattern<PeerMessageType[]>([
+    'propose',
+    'proposeResponse',
+    'readIndexRequest',
+    'readIndexResponse',
+    'watchCommits',
+  ])
+  forward(@Payload() message: PeerMessage): void {
+    this.transport.deliver(message);
+  }
+
+  /** Changes of the members or the leader, and the progress of the members. */
+  @EventPattern<PeerMessageType[]>([
+    'changeMembership',
+    'leadershipTransferRequest',
+    'progressRequest',
+    'progressResponse',
+  ])
+  manageMembers(@Payload() message: PeerMessage): void {
+    this.transport.deliver(message);
+  }
+
+  /** The comparison of the replicas (ADR 6). See `consensus/comparison/`. */
+  @EventPattern<PeerMessageType[]>(['compareState', 'compareStateResponse', 'stateDiverged'])
+  compareState(@Payload() message: PeerMessage): void {
+    this.transport.deliver(message);
+  }
+}
