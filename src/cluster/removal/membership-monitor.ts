@@ -14,12 +14,15 @@ import { MembersFile } from './members-file.js';
 /** Election timeouts between two runs. */
 const intervalTimeouts = 2;
 
-/** A member that has a leader asks again after so many runs. */
-const provenRunsMax = 5;
+/** A confirmed member that has a leader asks only in every fifth run. */
+const runsPerCheck = 5;
 
 /**
- * Finds out whether the cluster has removed or replaced this node. The node never receives the entry that does so, hence it asks the
- * others over HTTP. Contact with a leader proves nothing, since the leader may mean another instance with the same id; only to lead does.
+ * Finds out whether the cluster has removed or replaced this node. The node never receives the entry that does so, and therefore
+ * asks the others over HTTP.
+ *
+ * Messages from a leader do not prove that this node is a member, because they may be meant for another instance with the same id.
+ * Only a node that is the leader itself need not ask.
  */
 @Injectable()
 @Periodic({ stage: 'member', firstRun: 'immediate' })
@@ -28,8 +31,8 @@ export class MembershipMonitor implements PeriodicTask {
   private isFirstRun = true;
   /** Whether this process has been a member with a leader. */
   private wasMember = false;
-  /** Runs in which a member that has a leader need not ask. */
-  private provenRuns = 0;
+  /** Counts down to the next check. It drops to 0 as soon as this node has no leader, or its membership is unconfirmed. */
+  private runsUntilCheck = 0;
 
   constructor(
     private readonly raft: RaftService,
@@ -59,8 +62,8 @@ export class MembershipMonitor implements PeriodicTask {
       this.record(null, status);
       return;
     }
-    this.provenRuns = hasLeader && status.isMembershipConfirmed ? this.provenRuns - 1 : 0;
-    if (status.phase === 'running' && this.provenRuns <= 0) {
+    this.runsUntilCheck = hasLeader && status.isMembershipConfirmed ? this.runsUntilCheck - 1 : 0;
+    if (status.phase === 'running' && this.runsUntilCheck <= 0) {
       await this.findOut(status, signal);
     }
   }
@@ -72,7 +75,7 @@ export class MembershipMonitor implements PeriodicTask {
         // For a node that the leader cannot dial. A follower's response does not count, since it may lag.
         this.raft.confirmMembership();
       }
-      this.provenRuns = found === 'member' ? provenRunsMax : 0;
+      this.runsUntilCheck = found === 'member' ? runsPerCheck : 0;
       this.record(found === 'member' ? null : found, this.raft.status());
     }
   }
