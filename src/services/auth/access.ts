@@ -16,7 +16,7 @@ export class Access {
     private readonly unauthorizedClients: UnauthorizedClients,
   ) {}
 
-  /** Whether there are tokens, but none is required yet: who would be refused is noted. */
+  /** Whether there are tokens, but none is required yet. See {@link recordIfUnauthorized}. */
   get isAnnounced(): boolean {
     const { hasRoot, required } = this.store.peek().auth.tokens;
     return hasRoot && !required;
@@ -46,21 +46,25 @@ export class Access {
     }
   }
 
-  /** Why the client may not do this now; null: he may. */
+  /** Why the client may not do this now; null if it may. */
   refusal(caller: Caller, permissions: Iterable<RequiredPermission>): AccessRefusal | null {
-    const { tokens } = this.store.peek().auth;
-    if (!tokens.hasRoot) {
+    const { hasRoot, required } = this.store.peek().auth.tokens;
+    if (!hasRoot) {
       return null;
     }
-    const refusal = this.strictRefusal(caller, permissions);
-    if (refusal !== null && !tokens.required) {
-      this.unauthorizedClients.record({
-        from: caller.address,
-        request: caller.operation,
-        token: caller.client?.tokenName ?? null,
-      });
+    if (required) {
+      return this.strictRefusal(caller, permissions);
     }
-    return tokens.required ? refusal : null;
+    this.recordIfUnauthorized(caller, permissions);
+    return null;
+  }
+
+  /** Records a client that would be refused if tokens were required, so that an operator can find it first (`GET /rights`). */
+  recordIfUnauthorized(caller: Caller, permissions: Iterable<RequiredPermission>): void {
+    if (this.strictRefusal(caller, permissions) !== null) {
+      const token = caller.client?.tokenName ?? null;
+      this.unauthorizedClients.record({ from: caller.address, request: caller.operation, token });
+    }
   }
 
   /** As {@link refusal}, for what needs a token even while tokens are not required. */

@@ -108,8 +108,9 @@ export class Gateway {
       attempt: (client) => this.replicate(context, client ?? nameOnly(context.client), admitted),
       isRefused: isUnauthenticated,
     });
+    // The state machine has decided on the permissions. This only records who will be refused once tokens are required.
     if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
-      this.access.refusal(context, requiredPermissions(proposal) ?? []);
+      this.access.recordIfUnauthorized(context, requiredPermissions(proposal) ?? []);
     }
     if (result.kind === 'expiryRejected') {
       throw this.expiries.rejection(this.store.peek().timeMs);
