@@ -6,8 +6,10 @@ import { bulkCostMax, smallWriteBytesMax, writeCost } from '../../lib/write-cost
 import { Scheduler } from '../../ports/scheduler.port.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
+import { WriteBudget } from './write-budget.js';
+import type { WaitingWrite } from './write-budget.js';
 
-/** By what a body holds, the size up to which it is parsed at once. A batch may hold only reads, which should not wait for writes. */
+/** The largest body of each kind that never waits. That of a batch is larger, because a batch may consist only of reads. */
 const smallBytesMax = { value: smallWriteBytesMax, keys: smallWriteBytesMax, batch: 64 * 1024 } as const;
 
 const colon = 0x3a;
@@ -19,30 +21,16 @@ const overloaded = new Problem(
 
 type WaitingContext = Pick<RequestContext, 'deadline' | 'timeline' | 'isGone'>;
 
-/** Writes that share a limit. One starts while both `cost` and `count` are left, and may overdraw the cost. */
-interface WriteClass {
-  readonly left: { cost: number; count: number };
-  /** Oldest first. */
-  readonly waiters: Set<Waiter>;
-}
-
-interface Waiter {
-  readonly cost: number;
-  /** The cost of the writes that have started since this one is the oldest. */
-  overtakenCost: number;
-  readonly admit: () => void;
-}
-
 /**
- * Decides when a write may begin on this node (ADR 29). Bulk and batched writes wait for room in their class, the cheapest first. Small
- * and urgent writes never wait: they have the rest of the room for pending writes.
+ * Decides when a write may begin on this node (ADR 29). Bulk writes share one {@link WriteBudget}, and batched writes another. Small
+ * and urgent writes never wait, and can use the capacity for pending writes that those budgets leave.
  *
- * Both methods throw Problem OVERLOADED if there is no room within half of `Deadline.queueMs`.
+ * Both methods throw Problem OVERLOADED if the write is not admitted within half of `Deadline.queueMs`.
  */
 @Injectable()
 export class Admission {
-  private readonly bulk: WriteClass;
-  private readonly batched: WriteClass;
+  private readonly bulk: WriteBudget;
+  private readonly batched: WriteBudget;
 
   constructor(
     private readonly raft: RaftService,
@@ -50,8 +38,9 @@ export class Admission {
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
     const { proposalsPendingMax: count, proposalsPendingBytesMax: bytes } = settings;
-    this.bulk = { left: { cost: Math.min(bulkCostMax, bytes / 2), count: count / 2 }, waiters: new Set() };
-    this.batched = { left: { cost: count, count: Infinity }, waiters: new Set() };
+    this.bulk = new WriteBudget({ cost: Math.min(bulkCostMax, bytes / 2), count: count / 2 });
+    // The cost of a batch is the number of its writes.
+    this.batched = new WriteBudget({ cost: count, count: Infinity });
   }
 
   /** Admits a request before `write` parses it, because parsed keys take many times the memory of their text. */
@@ -75,79 +64,63 @@ export class Admission {
 
   private async admit<T>(
     context: WaitingContext,
-    writes: WriteClass,
+    budget: WriteBudget,
     cost: number,
     write: () => Promise<T>,
   ): Promise<T> {
-    if (hasCapacity(writes)) {
-      occupy(writes, cost);
-    } else {
-      await this.waitForCapacity(context, writes, cost);
+    if (!budget.tryTake(cost)) {
+      await this.waitForShare(context, budget, cost);
     }
     try {
       return await write();
     } finally {
-      release(writes, cost);
+      budget.release(cost);
     }
   }
 
-  /** Resolves in a step of the scheduler, with the room occupied. */
-  private waitForCapacity(context: WaitingContext, writes: WriteClass, cost: number): Promise<void> {
+  /**
+   * Waits first for the budget, and then for a step of the scheduler, in which the body may be parsed. One timer limits both waits.
+   * If it resolves, the share is taken.
+   */
+  private waitForShare(context: WaitingContext, budget: WriteBudget, cost: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const refuse = (): void => {
-        this.raft.recordRefusal(writes === this.batched ? cost : 1);
+        this.raft.recordRefusal(budget === this.batched ? cost : 1);
         reject(overloaded);
       };
-      if (writes.waiters.size >= this.settings.proposalsPendingMax) {
-        // Not in this turn, which clients that retry at once could keep from ending.
+      if (budget.waiting.size >= this.settings.proposalsPendingMax) {
+        // Clients that retry at once could otherwise keep this turn of the event loop from ending.
         setImmediate(refuse);
         return;
       }
       const giveUp = (): void => {
-        if (!writes.waiters.delete(waiter)) {
+        const hasShare = !budget.waiting.delete(waiting);
+        if (hasShare) {
           this.scheduler.cancel('parse', start);
-          release(writes, cost);
+          budget.release(cost);
         }
         refuse();
       };
       const timer = setTimeout(giveUp, context.deadline.queueMs / 2);
       const start = (): void => {
         clearTimeout(timer);
-        (context.isGone() ? giveUp : resolve)();
+        if (context.isGone()) {
+          giveUp();
+        } else {
+          resolve();
+        }
       };
-      const waiter = { cost, overtakenCost: 0, admit: this.scheduler.enqueue.bind(this.scheduler, 'parse', start) };
+      const admit = (): void => {
+        this.scheduler.enqueue('parse', start);
+      };
+      const waiting: WaitingWrite = { cost, overtakenCost: 0, admit };
       context.timeline?.enter('wait');
-      writes.waiters.add(waiter);
+      budget.waiting.add(waiting);
     });
   }
 }
 
-/** A class with room has no waiters. */
-function hasCapacity({ left }: WriteClass): boolean {
-  return left.cost > 0 && left.count > 0;
-}
-
-function occupy({ left }: WriteClass, cost: number): void {
-  left.cost -= cost;
-  left.count -= 1;
-}
-
-/** Passes the room to the cheapest waiters, unless the oldest has been overtaken by as much as it costs itself. */
-function release(writes: WriteClass, cost: number): void {
-  writes.left.cost += cost;
-  writes.left.count += 1;
-  while (hasCapacity(writes) && writes.waiters.size > 0) {
-    const [oldest, ...others] = [...writes.waiters] as [Waiter, ...Waiter[]];
-    const cheapest = others.reduce((best, other) => (other.cost < best.cost ? other : best), oldest);
-    oldest.overtakenCost += cheapest.cost;
-    const next = oldest.overtakenCost <= oldest.cost ? cheapest : oldest;
-    writes.waiters.delete(next);
-    occupy(writes, next.cost);
-    next.admit();
-  }
-}
-
-/** Counts the colons in a JSON text. Once they alone would take all the room for bulk writes, it extrapolates. */
+/** Estimates the keys of a JSON text by its colons. Once those alone would use up the bulk budget, it extrapolates. */
 function estimateKeys(text: Uint8Array): number {
   const countMax = bulkCostMax / writeCost({ bytes: 0, keys: 1 });
   let count = 0;
