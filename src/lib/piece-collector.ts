@@ -1,13 +1,24 @@
-/** Restores pieces from bytes that were split anywhere. The reader of a piece sets the length of the next one. */
+/**
+ * Reassembles a stream of pieces, such as length prefixes and their blocks, from chunks that were split anywhere.
+ *
+ * Only the caller knows the length of the next piece, so it must supply a buffer after each one:
+ *
+ * ```ts
+ * for (const piece of collector.add(chunk)) {
+ *   collector.expect(new Uint8Array(lengthAfter(piece)));
+ * }
+ * ```
+ */
 export class PieceCollector {
+  /** How many bytes of `buffer` have arrived. */
   private filled = 0;
 
-  /** @param piece - Memory for the first piece, of the same length. */
-  constructor(private piece: Uint8Array) {}
+  /** @param buffer - Receives the first piece, and has exactly its length. */
+  constructor(private buffer: Uint8Array) {}
 
-  /** Sets the memory for the next piece, of the same length. */
-  expect(memory: Uint8Array): void {
-    this.piece = memory;
+  /** @param buffer - Receives the next piece, and has exactly its length. */
+  expect(buffer: Uint8Array): void {
+    this.buffer = buffer;
     this.filled = 0;
   }
 
@@ -16,19 +27,16 @@ export class PieceCollector {
     return this.filled === 0;
   }
 
-  /**
-   * Takes the next bytes. The generator must be run to its end.
-   *
-   * @returns The pieces that they complete. The caller calls {@link expect} after each, before it takes the next one.
-   */
-  *add(bytes: Uint8Array): Generator<Uint8Array, void> {
-    for (let taken = 0; taken < bytes.length;) {
-      const part = bytes.subarray(taken, taken + this.piece.length - this.filled);
-      this.piece.set(part, this.filled);
+  /** Copies a chunk into the buffers, and yields each one that becomes full. The generator must be run to its end. */
+  *add(chunk: Uint8Array): Generator<Uint8Array, void> {
+    for (let offset = 0; offset < chunk.length;) {
+      const missing = this.buffer.length - this.filled;
+      const part = chunk.subarray(offset, offset + missing);
+      this.buffer.set(part, this.filled);
       this.filled += part.length;
-      taken += part.length;
-      if (this.filled === this.piece.length) {
-        yield this.piece;
+      offset += part.length;
+      if (part.length === missing) {
+        yield this.buffer;
       }
     }
   }
