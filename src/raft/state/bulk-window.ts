@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.js';
 import type { Proposal } from './messages.js';
 import type { LogIndex, NodeId, Term } from './types.js';
 
@@ -21,6 +22,7 @@ export interface BulkEntry {
 export class BulkWindow {
   /** Oldest first. */
   readonly held = new Set<HeldProposal>();
+  /** The size of the data of {@link held}. */
   heldBytes = 0;
   /** Tick at which the latest bulk entry was appended. */
   appendedTick = 0;
@@ -36,7 +38,8 @@ export class BulkWindow {
   }
 
   take(held: HeldProposal): void {
-    this.held.delete(held);
+    const wasHeld = this.held.delete(held);
+    assert(wasHeld, 'only a held proposal is counted in heldBytes');
     this.heldBytes -= held.proposal.data.length;
   }
 
