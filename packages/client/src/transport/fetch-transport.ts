@@ -1,6 +1,7 @@
 import { Scope } from '../lifetime/scope.js';
 import { systemRuntime } from '../runtime.js';
-import { linesOf, Patience } from './transport.js';
+import { ResponseTimer } from './response-timer.js';
+import { linesOf } from './transport.js';
 import type { HttpAnswer, ScopedRequest, Transport } from './transport.js';
 
 /** HTTP by `fetch`: in browsers and other places without Node's client. */
@@ -12,11 +13,11 @@ export class FetchTransport implements Transport {
 
   async send({ method, base, path, headers, body, signal, ...limits }: ScopedRequest): Promise<HttpAnswer> {
     const scope = new Scope(systemRuntime, [signal, this.closing.signal]);
-    const patience = new Patience(limits, (error) => {
+    const timer = new ResponseTimer(limits, (error) => {
       scope.end(error);
     });
     scope.own(() => {
-      patience.stop();
+      timer.stop();
     });
     try {
       const url = base.href.replace(/\/$/, '') + path;
@@ -29,8 +30,8 @@ export class FetchTransport implements Transport {
         signal: scope.signal,
         redirect: 'manual',
       });
-      patience.renew();
-      return answerOf(response, scope, patience);
+      timer.recordData();
+      return answerOf(response, scope, timer);
     } catch (error) {
       scope.end(error);
       throw error;
@@ -44,9 +45,9 @@ export class FetchTransport implements Transport {
   }
 }
 
-function answerOf(response: Response, scope: Scope, patience: Patience): HttpAnswer {
+function answerOf(response: Response, scope: Scope, timer: ResponseTimer): HttpAnswer {
   const texts = (): AsyncGenerator<string, void> =>
-    piecesOf(response.body?.pipeThrough(new TextDecoderStream()), scope, patience);
+    piecesOf(response.body?.pipeThrough(new TextDecoderStream()), scope, timer);
   return {
     // Browsers hide what a redirect says.
     status: response.type === 'opaqueredirect' ? 307 : response.status,
@@ -59,7 +60,7 @@ function answerOf(response: Response, scope: Scope, patience: Patience): HttpAns
       return text;
     },
     lines: (onData) => linesOf(texts(), onData),
-    bytes: () => piecesOf(response.body ?? undefined, scope, patience),
+    bytes: () => piecesOf(response.body ?? undefined, scope, timer),
   };
 }
 
@@ -67,12 +68,12 @@ function answerOf(response: Response, scope: Scope, patience: Patience): HttpAns
 async function* piecesOf<Piece>(
   body: ReadableStream<Piece> | undefined,
   scope: Scope,
-  patience: Patience,
+  timer: ResponseTimer,
 ): AsyncGenerator<Piece, void> {
   const reader = body?.getReader();
   try {
     for (let read = await reader?.read(); read?.done === false; read = await reader?.read()) {
-      patience.renew();
+      timer.recordData();
       yield read.value;
     }
   } finally {

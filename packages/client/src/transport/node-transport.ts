@@ -8,7 +8,8 @@ import { onAbort } from '../lifetime/signals.js';
 import { Connections } from './connections.js';
 import type { OpenedRequest } from './connections.js';
 import { resetConnection } from './resettable-agents.js';
-import { linesOf, NotSentError, Patience } from './transport.js';
+import { ResponseTimer } from './response-timer.js';
+import { linesOf, NotSentError } from './transport.js';
 import type { HttpAnswer, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
 
 interface ConnectionOptions {
@@ -39,17 +40,17 @@ export class NodeTransport implements ScopedTransport {
       const { request, dialing, connections } = this.open(sent, whole);
       request.on('response', (response) => {
         this.pending.delete(abandon);
-        patience.renew();
+        timer.recordData();
         connections.recordResponse(request, response);
         // A program that takes a lock, lease or watch is no short one.
         const isLasting = sent.purpose !== undefined || sent.wholeMs === null;
         if (isLasting || !request.reusedSocket) {
           this.prefetcher.start(isLasting ? 'now' : nameResolver.isHealthy(base.hostname) ? 'whenIdle' : 'later');
         }
-        resolve(new NodeAnswer(response, patience));
+        resolve(new NodeAnswer(response, timer));
       });
       const fail = (error: Error): void => {
-        patience.stop();
+        timer.stop();
         if (signal?.aborted !== true || error.name === 'TimeoutError') {
           connections.recordFailure(request, error);
         }
@@ -70,13 +71,13 @@ export class NodeTransport implements ScopedTransport {
         }
       };
       this.pending.add(abandon);
-      const patience = new Patience(sent, abandon);
+      const timer = new ResponseTimer(sent, abandon);
       let isConnected = request.reusedSocket;
       if (!isConnected) {
         this.dropOneIdleBeside(base);
         onConnected(request, () => {
           // A process that was frozen while it connected must not send a request whose time is over.
-          isConnected = patience.check();
+          isConnected = timer.check();
         });
       }
       request.on('error', fail);
@@ -86,7 +87,7 @@ export class NodeTransport implements ScopedTransport {
       // The timer of a response that nobody reads would keep the process alive.
       request.on('close', () => {
         this.pending.delete(abandon);
-        patience.stop();
+        timer.stop();
         unsubscribe();
       });
       if (body === null || whole !== undefined) {
@@ -148,7 +149,7 @@ function onConnected(request: ClientRequest, listener: () => void): void {
 class NodeAnswer implements HttpAnswer {
   constructor(
     private readonly response: IncomingMessage,
-    private readonly patience: Patience,
+    private readonly timer: ResponseTimer,
   ) {}
 
   get status(): number {
@@ -162,7 +163,7 @@ class NodeAnswer implements HttpAnswer {
 
   /** By events, and decoded once: an iterator would take longer than the rest of a request. */
   text(): Promise<string> {
-    const { response, patience } = this;
+    const { response, timer } = this;
     return new Promise((resolve, reject) => {
       if (response.destroyed) {
         // No further event will come.
@@ -172,14 +173,14 @@ class NodeAnswer implements HttpAnswer {
       const pieces: Buffer[] = [];
       response.on('data', (piece: Buffer) => {
         pieces.push(piece);
-        patience.renew();
+        timer.recordData();
       });
       response.on('end', () => {
-        patience.stop();
+        timer.stop();
         resolve(((pieces.length === 1 ? pieces[0] : undefined) ?? Buffer.concat(pieces)).toString());
       });
       response.on('error', (error) => {
-        patience.stop();
+        timer.stop();
         reject(error);
       });
     });

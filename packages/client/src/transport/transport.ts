@@ -1,24 +1,22 @@
 import { abortSignalOf } from '../lifetime/signals.js';
 import type { Signal } from '../lifetime/signals.js';
 import { messageOf } from '../message-of.js';
-import { systemRuntime } from '../runtime.js';
-import type { Cancel, Runtime } from '../runtime.js';
 
 /** One HTTP request to one endpoint. */
 export interface HttpRequest {
   readonly method: string;
-  /** Of the endpoint, without a slash at the end. */
+  /** The URL of the endpoint, without a trailing slash. */
   readonly base: URL;
-  /** Path and query as they are sent: a key in it is encoded already. */
+  /** The path and the query, already percent-encoded. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** A string, or bytes as they are ready. `whole` has all of them, if they are known in advance. */
+  /** A string or a stream of bytes. If all bytes are known in advance, the stream also has them in `whole`. */
   readonly body: string | (AsyncIterable<Uint8Array> & { readonly whole?: Uint8Array }) | null;
-  /** Ends the request: it rejects, and its answer ends with an error. */
+  /** Aborts the request. If the response has begun, reading its body fails. */
   readonly signal: AbortSignal | null;
-  /** The request fails if nothing of its answer arrives for so long, in milliseconds. */
+  /** The idle timeout: the request fails if no part of the response arrives for this many milliseconds. */
   readonly patienceMs: number;
-  /** It fails if all of the answer takes longer, in milliseconds. Null: the answer may go on for good, and be silent after its head. */
+  /** The total timeout in milliseconds. Null for a stream, such as a watch: once its headers have arrived, neither timeout applies. */
   readonly wholeMs: number | null;
   /**
    * A `renewal` should get a connection that other requests cannot occupy. A `grant` obtains a lock or lease, and should open that
@@ -27,13 +25,19 @@ export interface HttpRequest {
   readonly purpose?: 'renewal' | 'grant' | undefined;
 }
 
+/** A response whose headers have arrived. Its body can be read once, in one of three ways. */
 export interface HttpAnswer {
   readonly status: number;
   header(name: string): string | null;
   /** The whole body. */
   text(): Promise<string>;
-  /** The body as it arrives. To leave the loop ends the request. @param onData - Called for each piece that is read, also within a line. */
+  /**
+   * The lines of the body as they arrive. Leaving the loop aborts the request.
+   *
+   * @param onData - Called for each chunk, even if it completes no line.
+   */
   lines(onData?: () => void): AsyncIterable<string>;
+  /** The chunks of the body as they arrive. */
   bytes(): AsyncIterable<Uint8Array>;
 }
 
@@ -46,17 +50,17 @@ export interface Transport {
   close(): void;
 }
 
-/** A request as the client makes it. */
+/** An {@link HttpRequest} with the client's own kind of signal, which is cheaper to create than an `AbortSignal`. */
 export interface ScopedRequest extends Omit<HttpRequest, 'signal'> {
   readonly signal: Signal | null;
 }
 
-/** A transport that needs no `AbortSignal`, as the built-in ones. */
+/** A transport that takes a {@link ScopedRequest}, as the built-in ones do. */
 export interface ScopedTransport extends Omit<Transport, 'send'> {
   readonly send: (request: ScopedRequest) => Promise<HttpAnswer>;
 }
 
-/** Adapts a transport of the program. */
+/** Adapts a custom transport, which expects an `AbortSignal`. */
 export function withAbortSignals(transport: Transport): ScopedTransport {
   return {
     send: (request) => transport.send({ ...request, signal: request.signal && abortSignalOf(request.signal) }),
@@ -77,7 +81,7 @@ export interface TlsOptions {
   readonly key?: string | Uint8Array;
 }
 
-/** The answer took too long. */
+/** The idle timeout or the total timeout of a request has passed. */
 export class TimeoutError extends Error {
   override readonly name = 'TimeoutError';
 }
@@ -97,54 +101,7 @@ export class NotSentError extends Error {
   }
 }
 
-/** Enforces the limits of an {@link HttpRequest} for a transport: calls `end` when the response is late. */
-export class Patience {
-  private readonly sinceMs: number;
-  private heardMs: number;
-  private cancel: Cancel;
-
-  constructor(
-    private readonly limits: Pick<HttpRequest, 'patienceMs' | 'wholeMs'>,
-    private readonly end: (error: TimeoutError) => void,
-    private readonly runtime: Runtime = systemRuntime,
-  ) {
-    this.sinceMs = runtime.nowMs();
-    this.heardMs = this.sinceMs;
-    this.cancel = this.checkAfter(limits.patienceMs);
-  }
-
-  /** The head or a piece has arrived. To move the timer each time would cost more than the rest of this. */
-  renew(): void {
-    this.heardMs = this.runtime.nowMs();
-    if (this.limits.wholeMs === null) {
-      this.stop();
-    }
-  }
-
-  stop(): void {
-    this.cancel();
-  }
-
-  /** Ends the request if it is late, without waiting for the timer. @returns Whether it may go on. */
-  check(): boolean {
-    const { patienceMs, wholeMs } = this.limits;
-    const nowMs = this.runtime.nowMs();
-    const leftMs = Math.min(this.heardMs + patienceMs, this.sinceMs + (wholeMs ?? Infinity)) - nowMs;
-    this.cancel();
-    if (leftMs > 0) {
-      this.cancel = this.checkAfter(leftMs);
-    } else {
-      this.end(new TimeoutError(`no complete response after ${Math.round(nowMs - this.sinceMs)} ms`));
-    }
-    return leftMs > 0;
-  }
-
-  private checkAfter(ms: number): Cancel {
-    return this.runtime.setTimer(() => this.check(), ms);
-  }
-}
-
-/** Splits a text that arrives in pieces at its line ends. */
+/** Splits a stream of strings into lines. An unfinished last line is dropped. */
 export async function* linesOf(pieces: AsyncIterable<string>, onData?: () => void): AsyncGenerator<string, void> {
   let rest: string[] = [];
   for await (const piece of pieces) {

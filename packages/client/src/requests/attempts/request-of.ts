@@ -7,7 +7,7 @@ import type { Attempt } from './attempt.js';
 
 type Headers = HttpRequest['headers'];
 
-/** An attempt as a transport takes it. `Upload` supplies the body of an upload. */
+/** Builds the HTTP request of an attempt. An upload gets no body here, because `Upload` streams it. */
 export function requestOf(attempt: Attempt, clientHeaders: Headers, signal: Signal | undefined): ScopedRequest {
   const { call, parser, deadline, endpoint, sentMs, token } = attempt;
   const { method, path, body } = call;
@@ -17,12 +17,14 @@ export function requestOf(attempt: Attempt, clientHeaders: Headers, signal: Sign
     method,
     base: endpoint,
     path,
+    // Later headers override earlier ones.
     headers: Object.assign(retryHeadersOf(attempt), clientHeaders, call.headers, credentials),
     body: typeof body === 'function' ? null : wholeBodyOf(body),
     signal: signal ?? null,
     patienceMs,
+    // A response without a parser is a stream, which may stay open.
     wholeMs: parser === null ? null : wholeMs,
-    // After a silence, the connection of the successful probe is the one that is known to work.
+    // After a silent attempt, a renewal must not insist on its reserved connection: only that of the probe is known to work.
     purpose: attempt.silentAttempts === 0 ? rulesOf(call).purpose : undefined,
   };
 }
@@ -30,6 +32,7 @@ export function requestOf(attempt: Attempt, clientHeaders: Headers, signal: Sign
 /** The headers that make a write take effect at most once. */
 function retryHeadersOf({ call, deadline, expiry }: Attempt): Headers {
   const { idempotencyKey, usesNodeRetention } = call;
+  // A read has no expiry.
   if (expiry === undefined) {
     return {};
   }
@@ -40,11 +43,11 @@ function retryHeadersOf({ call, deadline, expiry }: Attempt): Headers {
   if (usesNodeRetention !== true) {
     headers['idempotency-retention'] = secondsOf(deadline.retentionMs);
   }
-  // A node with a shorter retention than the default refuses a retry that it may not recognize. The age also tells it that a batch
-  // cannot be split any more.
-  const { uncertainMs, isUncertain } = deadline;
-  if (isUncertain && (uncertainMs > retentionMarginMs || rulesOf(call).isOptional === true)) {
-    headers['idempotency-age'] = secondsOf(uncertainMs);
+  // The age says how long ago an earlier attempt may have taken effect. A node needs it to refuse a late retry that it may have
+  // forgotten, and to know that a batch can no longer be split.
+  const isLate = deadline.uncertainMs > retentionMarginMs;
+  if (deadline.isUncertain && (isLate || rulesOf(call).isOptional === true)) {
+    headers['idempotency-age'] = secondsOf(deadline.uncertainMs);
   }
   return headers;
 }
@@ -53,7 +56,7 @@ function secondsOf(ms: number): string {
   return `${Math.ceil(ms / 1000)}s`;
 }
 
-/** Bytes travel as an iterable, which every transport takes. */
+/** Wraps bytes in a stream of one chunk, because a custom transport accepts only strings and streams. */
 function wholeBodyOf(body: string | Uint8Array | undefined): HttpRequest['body'] {
   if (typeof body !== 'object') {
     return body ?? null;
