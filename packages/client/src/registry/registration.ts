@@ -40,7 +40,12 @@ const valueAttemptsMax = 5;
 
 const formerLeaseIdsMax = 100;
 
-/** An instance that this client keeps listed. */
+/**
+ * An instance that this client keeps listed.
+ *
+ * Its key is attached to a lease. A background loop checks the key, replaces a lost lease and writes the key again, until
+ * the instance is deregistered or the client closes. It leaves the key alone while another instance has taken it over.
+ */
 export class Registration {
   /** The ID of the instance. */
   readonly id: string;
@@ -48,16 +53,21 @@ export class Registration {
   readonly key: string;
   private readonly scope: Scope;
   private readonly loop: BackgroundLoop;
+  /** The latest lease, which may be lost; null before the first grant. */
   private lease: HeldLease | null = null;
   /** The leases that this instance may have written to the key. The store can still have one that this client counts as lost. */
   private written = new Set<HeldLease>();
   /** The leases that it has replaced, which a quorum recovery can bring back. */
   private formerLeaseIds: readonly string[] = [];
+  /** Whether a write of the key has ever succeeded. From then on, every write is conditional. */
   private wasListed = false;
+  /** What is written if the key is missing. */
   private value: unknown;
   /** The latest attempt to list the instance. They run one at a time. */
   private attempt: Promise<unknown> = Promise.resolve();
+  /** The deletion of a key that has lost its lease; null unless it is in progress or has succeeded. */
   private removal: Promise<void> | null = null;
+  /** Resolves when the loop has ended and has tried to remove the instance. */
   private ended: Promise<unknown> = Promise.resolve();
 
   private constructor(
@@ -78,12 +88,11 @@ export class Registration {
     const checkMs = durationMs('ttl', listing.ttl) * checkPart;
     const registration = new Registration(lifecycle, listing);
     return new Promise((resolve, reject) => {
-      const run = async (): Promise<void> => {
-        await registration.keepListed(checkMs, resolve.bind(null, registration)).catch(reject);
-        registration.scope.end();
-        await registration.revoke();
+      const onListed = (): void => {
+        resolve(registration);
       };
-      registration.ended = Promise.allSettled([lifecycle.run(undefined, run)]);
+      const running = lifecycle.run(undefined, () => registration.run(checkMs, onListed, reject));
+      registration.ended = Promise.allSettled([running]);
     });
   }
 
@@ -126,6 +135,22 @@ export class Registration {
   async deregister(): Promise<void> {
     this.scope.end();
     await Promise.all([this.revoke(), this.ended]);
+  }
+
+  /**
+   * The whole life of the instance, in the background.
+   *
+   * @param onListed - Called after each check that has succeeded.
+   * @param onEnded - Gets the reason why the loop has ended, before the instance is removed.
+   */
+  private async run(checkMs: number, onListed: () => void, onEnded: (reason: unknown) => void): Promise<void> {
+    try {
+      await this.keepListed(checkMs, onListed);
+    } catch (reason) {
+      onEnded(reason);
+    }
+    this.scope.end();
+    await this.revoke();
   }
 
   private async revoke(): Promise<void> {
