@@ -96,14 +96,14 @@ export {
   isIdempotencyKey,
   tokenTextLengthMax,
 } from './commands/visible-ascii.js';
-export { keyBytesMax, validateKey, validateLockName, validatePrefix } from './commands/keys.js';
-export type { KeyCheck } from './commands/keys.js';
+export { keyBytesMax, validateKey, validateLockName, validatePrefix } from '../lib/keys.js';
+export type { KeyCheck } from '../lib/keys.js';
 export { idempotencyLimits } from './idempotency/idempotency-table.js';
 export type { IdempotencyLimits } from './idempotency/idempotency-table.js';
 export { itemJson, revisionsJson } from './json/item-json.js';
 export { encodingMember, jsonLength, valueJson } from './json/value-json.js';
 export { scanOutline } from './json/json-outline.js';
 export type { JsonOutlineOptions, JsonPart, JsonPath } from './json/json-outline.js';
-export { decodeString, scanMembers, scanValue } from './json/json-scanner.js';
-export type { JsonFault, JsonScanOptions, ScannedMembers, ScannedValue } from './json/json-scanner.js';
+export { decodeString, scanMembers, scanValue } from '../lib/json/json-scanner.js';
+export type { JsonFault, JsonScanOptions, ScannedMembers, ScannedValue } from '../lib/json/json-scanner.js';
 export { snapshotChunkBytesMax, snapshotPieceBytesMax } from './snapshot/snapshot-format.js';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { BackupReader } from '../../../src/services/backup/backup-reader.js';
+import { BackupReader } from '../../../src/backup/backup-reader.js';
 import { keyOf } from '../load/workloads.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';
 import { PREFIX } from './known-data.js';

@@ -3,8 +3,8 @@ import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { arePlainWithin, PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
 import type { Entries, KeyValue } from '../../lib/packed-entries.js';
 import { valueBytesMax } from './values.js';
-import { keyBytesMax, validateKey, validatePrefix } from './keys.js';
-import type { KeyCheck } from './keys.js';
+import { keyBytesMax, validateKey, validatePrefix } from '../../lib/keys.js';
+import type { KeyCheck } from '../../lib/keys.js';
 
 /** Bytes of the length before a key or a value. */
 const lengthBytes = 4;

@@ -1,6 +1,6 @@
 import { equalBytes, MalformedBytesError } from '../../lib/bytes.js';
-import { JsonCursor } from './json-cursor.js';
-import { decodeString } from './json-scanner.js';
+import { JsonCursor } from '../../lib/json/json-cursor.js';
+import { decodeString } from '../../lib/json/json-scanner.js';
 
 const quote = 0x22;
 

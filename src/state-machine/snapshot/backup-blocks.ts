@@ -3,9 +3,9 @@ import { bytesLevel } from '../commands/levels.js';
 import { readSchemas, writeSchemas } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
 import { valueBytesMax, valueDepthMax } from '../commands/values.js';
-import { scanValue } from '../json/json-scanner.js';
+import { scanValue } from '../../lib/json/json-scanner.js';
 import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
-import { keyBytesMax } from '../commands/keys.js';
+import { keyBytesMax } from '../../lib/keys.js';
 import type { FrozenKeys } from '../keyspace/index.js';
 
 /** A block ends with the record that makes it this long, in bytes. */

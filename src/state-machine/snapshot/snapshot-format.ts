@@ -1,5 +1,5 @@
 import { valueBytesMax } from '../commands/values.js';
-import { keyBytesMax } from '../commands/keys.js';
+import { keyBytesMax } from '../../lib/keys.js';
 
 /*
  * A snapshot is one stream of bytes. It is split into chunks anywhere.

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, test } from '@jest/globals';
 import { encodeText } from '../../../src/lib/bytes.js';
-import { backupPieces } from '../../../src/services/backup/backup-file.js';
+import { backupPieces } from '../../../src/backup/backup-file.js';
 import {
   NoLeaderError,
   OutcomeUnknownError,

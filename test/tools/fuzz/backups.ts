@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { backupPieces } from '../../../src/services/backup/backup-file.js';
+import { backupPieces } from '../../../src/backup/backup-file.js';
 import type { Random } from '../../../src/lib/random.js';
 import { revisionBump } from '../../../src/lib/revision-bump.js';
 import type { BackupContents } from '../../../src/state-machine/index.js';

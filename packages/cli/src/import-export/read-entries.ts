@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
-import { validateKey } from '../../../../src/state-machine/commands/keys.js';
-import { scanValue } from '../../../../src/state-machine/json/json-scanner.js';
+import { validateKey } from '../../../../src/lib/keys.js';
+import { scanValue } from '../../../../src/lib/json/json-scanner.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { isObject } from '../input.js';
 import { etcdMembers } from './detect-source.js';

@@ -1,4 +1,4 @@
-import { validateKey } from '../../../../src/state-machine/commands/keys.js';
+import { validateKey } from '../../../../src/lib/keys.js';
 import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
 import { compactJson, rawJson } from '../../../client/src/exact-json.js';
 import { canBeFolder, isSegment } from '../../../client/src/values/key-tree.js';

@@ -7,7 +7,7 @@ import {
   textEncoder,
   writeU53,
 } from '../../../lib/bytes.js';
-import { validateKey } from '../../commands/keys.js';
+import { validateKey } from '../../../lib/keys.js';
 import type { DeletionReason } from '../../commands/results.js';
 import { requireValid } from '../../commands/value-codec.js';
 import { isVisibleAscii, tokenTextLengthMax } from '../../commands/visible-ascii.js';

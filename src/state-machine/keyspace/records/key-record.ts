@@ -1,5 +1,5 @@
 import { decodeTextAt, MalformedBytesError, readU53, writeU53 } from '../../../lib/bytes.js';
-import { validateKey } from '../../commands/keys.js';
+import { validateKey } from '../../../lib/keys.js';
 import { requireValid, requireValueLength } from '../../commands/value-codec.js';
 
 /*

@@ -1,5 +1,5 @@
 import { MalformedBytesError } from '../../../../../src/lib/bytes.js';
-import { BackupReader } from '../../../../../src/services/backup/backup-reader.js';
+import { BackupReader } from '../../../../../src/backup/backup-reader.js';
 import { RecordReader } from '../../../../../src/state-machine/index.js';
 import type { JsonSchema } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';

@@ -1,6 +1,6 @@
-import { ageEncodingOf, preambleBytes } from '../../../../../src/services/backup/backup-file.js';
-import type { BackupTokens } from '../../../../../src/services/backup/backup-file.js';
-import { BackupReader } from '../../../../../src/services/backup/backup-reader.js';
+import { ageEncodingOf, preambleBytes } from '../../../../../src/backup/backup-file.js';
+import type { BackupTokens } from '../../../../../src/backup/backup-file.js';
+import { BackupReader } from '../../../../../src/backup/backup-reader.js';
 import type { Token } from '../../../../../src/state-machine/index.js';
 import { messageOf } from '../../../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';

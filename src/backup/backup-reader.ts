@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
-import { ByteReader, MalformedBytesError, equalBytes } from '../../lib/bytes.js';
-import { PieceCollector } from '../../lib/piece-collector.js';
+import { ByteReader, MalformedBytesError, equalBytes } from '../lib/bytes.js';
+import { PieceCollector } from '../lib/piece-collector.js';
 import {
   backupBlockBytesMax,
   levelMax,
@@ -10,8 +10,8 @@ import {
   restorableSchemas,
   schemaLevel,
   tokensMax,
-} from '../../state-machine/index.js';
-import type { Schema, Token } from '../../state-machine/index.js';
+} from '../state-machine/index.js';
+import type { Schema, Token } from '../state-machine/index.js';
 import { ageEncodingOf, backupFormats, backupMagic, lengthBytes, preambleBytes } from './backup-file.js';
 import type { BackupHeader } from './backup-file.js';
 

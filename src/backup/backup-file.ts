@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ByteWriter } from '../../lib/bytes.js';
-import { schemaBlock, schemaLevel, writeToken } from '../../state-machine/index.js';
-import type { BackupContents, Token } from '../../state-machine/index.js';
+import { ByteWriter } from '../lib/bytes.js';
+import { schemaBlock, schemaLevel, writeToken } from '../state-machine/index.js';
+import type { BackupContents, Token } from '../state-machine/index.js';
 
 /*
  * A backup is one stream of bytes:

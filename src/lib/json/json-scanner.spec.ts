@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeText, encodeText } from '../../lib/bytes.js';
+import { decodeText, encodeText } from '../bytes.js';
 import { scanMembers, scanValue } from './json-scanner.js';
 
 const options = { depthMax: 128 };

@@ -1,7 +1,7 @@
-import { decodeTextAt } from '../../lib/bytes.js';
-import { PackedEntries } from '../../lib/packed-entries.js';
-import type { Entries, Span } from '../../lib/packed-entries.js';
-import { repeatedKey } from '../../lib/repeated-key.js';
+import { decodeTextAt } from '../bytes.js';
+import { PackedEntries } from '../packed-entries.js';
+import type { Entries, Span } from '../packed-entries.js';
+import { repeatedKey } from '../repeated-key.js';
 import { JsonCursor } from './json-cursor.js';
 
 /** Limits of a scan. */
