@@ -5,6 +5,7 @@ const imports = {
   files: [],
   raft: ['lib'],
   'state-machine': ['lib'],
+  backup: ['state-machine', 'lib'],
   ports: ['raft'],
   dns: [],
   config: ['lib'],
@@ -15,7 +16,19 @@ const imports = {
   storage: ['files', 'ports', 'raft', 'process', 'config', 'metrics', 'dns', 'lib'],
   transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'dns', 'lib'],
   consensus: ['ports', 'raft', 'process', 'lifecycle', 'config', 'metrics', 'lib'],
-  services: ['files', 'api', 'consensus', 'ports', 'state-machine', 'process', 'metrics', 'lifecycle', 'config', 'lib'],
+  services: [
+    'files',
+    'api',
+    'backup',
+    'consensus',
+    'ports',
+    'state-machine',
+    'process',
+    'metrics',
+    'lifecycle',
+    'config',
+    'lib',
+  ],
   cluster: ['files', 'services', 'api', 'consensus', 'state-machine', 'tls', 'lifecycle', 'config', 'dns', 'lib'],
   telemetry: ['services', 'process', 'metrics', 'config', 'dns', 'lib'],
   http: [
@@ -265,6 +278,14 @@ export default {
       severity: 'error',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: { path: '^packages/client/src/nestjs/' },
+    },
+    {
+      name: 'raftctl-stands-alone',
+      severity: 'error',
+      comment:
+        "raftctl knows the server's responses and its backup files, but neither its state machine nor its services.",
+      from: { path: '^packages/cli/src/' },
+      to: { path: '^src/', pathNot: '^src/(api|backup|lib)/|^src/process/proxy-options' },
     },
     {
       name: 'console-uses-the-public-client',

@@ -21,6 +21,9 @@ import type { BackupContents, Token } from '../state-machine/index.js';
 /** Versions of the form above: a store at level 0 has the first, any other the second, and one with tokens the third. A reader refuses a newer one. */
 export const backupFormats = { plain: 1, levelled: 2, withTokens: 3 } as const;
 
+/** The token that a backup leaves out. */
+export { rootTokenId } from '../state-machine/index.js';
+
 /** Higher levels add nothing to keys and schemas. A backup without tokens names this one, so that its programs can read it. */
 const backupLevelMax = 7;
 

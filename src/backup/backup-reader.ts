@@ -6,6 +6,7 @@ import {
   backupBlockBytesMax,
   levelMax,
   readToken,
+  RecordReader,
   restorableOf,
   restorableSchemas,
   schemaLevel,
@@ -168,6 +169,21 @@ export class BackupReader {
   private expect(what: 'length' | 'block' | 'digest' | 'nothing', length: number): void {
     this.expects = what;
     this.collector.expect(new Uint8Array(length));
+  }
+}
+
+/**
+ * The keys of a block, with views of their values.
+ *
+ * @param block - From a {@link BackupReader}, which has checked it against the revision and the level of the backup.
+ */
+export function* keysIn(
+  block: Uint8Array,
+): Generator<{ readonly key: string; readonly value: Uint8Array; readonly isBytes: boolean }, void> {
+  const record = new RecordReader(block, { revision: Infinity, level: Infinity });
+  while (!record.isAtEnd) {
+    record.next();
+    yield { key: record.key, value: record.value, isBytes: record.extra?.isBytes === true };
   }
 }
 

@@ -1,7 +1,6 @@
 /** Everything that the shell may import from the state machine. */
 export { backupBlockBytesMax, restorableOf, restorableSchemas, schemaBlock } from './snapshot/backup-blocks.js';
 export type { BackupContents } from './snapshot/backup-blocks.js';
-export { valueBytesMax, valueDepthMax } from './commands/values.js';
 export {
   anyBranchingLevel,
   batchLevel,
@@ -56,15 +55,7 @@ export type {
 } from './commands/commands.js';
 export type { Value } from './commands/values.js';
 export type { LeaseId, Lifetime, PutLifetime } from './commands/lifetimes.js';
-export {
-  hasBytes,
-  keepsLifetime,
-  needsLeases,
-  transactionConditionsMax,
-  transactionDepthMax,
-  transactionOperationsMax,
-  transactionReadBytesMax,
-} from './commands/transactions.js';
+export { hasBytes, keepsLifetime, needsLeases } from './commands/transactions.js';
 export { readBatchResults } from './commands/batch-results.js';
 export type { BatchResult } from './commands/batch-results.js';
 export { conflictOf } from './commands/transaction-conflicts.js';
@@ -96,14 +87,10 @@ export {
   isIdempotencyKey,
   tokenTextLengthMax,
 } from './commands/visible-ascii.js';
-export { keyBytesMax, validateKey, validateLockName, validatePrefix } from '../lib/keys.js';
-export type { KeyCheck } from '../lib/keys.js';
 export { idempotencyLimits } from './idempotency/idempotency-table.js';
 export type { IdempotencyLimits } from './idempotency/idempotency-table.js';
 export { itemJson, revisionsJson } from './json/item-json.js';
 export { encodingMember, jsonLength, valueJson } from './json/value-json.js';
 export { scanOutline } from './json/json-outline.js';
 export type { JsonOutlineOptions, JsonPart, JsonPath } from './json/json-outline.js';
-export { decodeString, scanMembers, scanValue } from '../lib/json/json-scanner.js';
-export type { JsonFault, JsonScanOptions, ScannedMembers, ScannedValue } from '../lib/json/json-scanner.js';
 export { snapshotChunkBytesMax, snapshotPieceBytesMax } from './snapshot/snapshot-format.js';

@@ -5,7 +5,8 @@ import type { AccessRefusal, RequiredPermission } from '../../state-machine/inde
 import type { Caller, Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
-import { BoundTokens, isUnexpired } from './bound-tokens.js';
+import { isUnexpired } from '../../api/stored-tokens.js';
+import { BoundTokens } from './bound-tokens.js';
 import { UnauthorizedClients } from './unauthorized-clients.js';
 
 /** Decides what a client may read, by the state that the answer is taken from. What it writes is decided where that is applied. */

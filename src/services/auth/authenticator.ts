@@ -10,7 +10,7 @@ import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
 import { Access, accessProblem } from './access.js';
 import { AuditLog } from './audit-log.js';
-import { isUnexpired } from './bound-tokens.js';
+import { isUnexpired } from '../../api/stored-tokens.js';
 import { isSecretOf, joinId } from './credentials.js';
 import type { Credentials } from './credentials.js';
 import { FailedAttempts } from './failed-attempts.js';

@@ -1,3 +1,4 @@
+import { byPrecedence, isUnexpired } from '../../api/stored-tokens.js';
 import type { Binding, Token, TokenTable } from '../../state-machine/index.js';
 import { identityName } from '../jwt/identity.js';
 import type { Identity } from '../jwt/identity.js';
@@ -52,19 +53,6 @@ export class BoundTokens {
 }
 
 /** Equal for equal bindings only: the names of issuers and identities have no space. */
-export function bindingKey(binding: Binding): string {
+function bindingKey(binding: Binding): string {
   return 'subject' in binding ? identityName(binding.issuer, binding.subject) : `${binding.issuer} ${binding.group}`;
-}
-
-export function isUnexpired({ endsMs }: Pick<Token, 'endsMs'>): boolean {
-  return endsMs === null || endsMs > Date.now();
-}
-
-/** The order in which a JWT chooses its token: those of subjects before those of groups, and then by name. */
-export function byPrecedence(left: Token, right: Token): number {
-  return rankOf(left) < rankOf(right) ? -1 : 1;
-}
-
-function rankOf({ binding, name, id }: Token): string {
-  return `${binding && 'group' in binding ? 1 : 0} ${name} ${id}`;
 }

@@ -1,4 +1,5 @@
-import { jsonLength, transactionReadBytesMax } from '../../state-machine/index.js';
+import { transactionReadBytesMax } from '../../lib/limits.js';
+import { jsonLength } from '../../state-machine/index.js';
 import type { KeyValueStore, Operation, Transaction } from '../../state-machine/index.js';
 
 /** About how many bytes the reads of a transaction return, judged by the values that this node has now. */

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { KeyValueStore, transactionReadBytesMax } from '../../state-machine/index.js';
+import { transactionReadBytesMax } from '../../lib/limits.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import type { Result, Transaction } from '../../state-machine/index.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';

@@ -13,7 +13,7 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { JwtVerifier } from '../jwt/jwt-verifier.js';
-import { tokenInfo } from './token-info.js';
+import { tokenInfo } from '../../api/stored-tokens.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';
 
 const idBytes = 9;

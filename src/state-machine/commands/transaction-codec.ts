@@ -2,7 +2,7 @@ import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { readLifetime, readOptionalLifetime, writeLifetime, writeOptionalLifetime } from './lease-codec.js';
 import { conflictOf } from './transaction-conflicts.js';
-import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from './transactions.js';
+import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../lib/limits.js';
 import type { Operation, Transaction, TransactionCondition } from './transactions.js';
 import { readBytesValue, readKey, readPrefix, readValue } from './value-codec.js';
 

@@ -2,18 +2,6 @@ import { isKept } from './lifetimes.js';
 import type { LeaseId, PutLifetime } from './lifetimes.js';
 import type { Value } from './values.js';
 
-/** Most operations of a transaction, those of inner ones included. */
-export const transactionOperationsMax = 128;
-
-/** Most conditions of a transaction, those of inner ones included. */
-export const transactionConditionsMax = 1024;
-
-/** How deep transactions may be nested; the outer one counts. */
-export const transactionDepthMax = 8;
-
-/** Most bytes of keys and values that the reads of a transaction return together. */
-export const transactionReadBytesMax = 1024 * 1024;
-
 /** Longest `results` of a transaction that are remembered for a retry, in bytes. */
 export const rememberedResultsBytesMax = 1024;
 

@@ -2,7 +2,7 @@ import { decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '.
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { arePlainWithin, PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
 import type { Entries, KeyValue } from '../../lib/packed-entries.js';
-import { valueBytesMax } from './values.js';
+import { valueBytesMax } from '../../lib/limits.js';
 import { keyBytesMax, validateKey, validatePrefix } from '../../lib/keys.js';
 import type { KeyCheck } from '../../lib/keys.js';
 

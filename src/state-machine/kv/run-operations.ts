@@ -1,6 +1,6 @@
 import { ByteWriter } from '../../lib/bytes.js';
 import type { RangeItem } from '../commands/results.js';
-import { transactionReadBytesMax } from '../commands/transactions.js';
+import { transactionReadBytesMax } from '../../lib/limits.js';
 import type { Operation } from '../commands/transactions.js';
 import { itemJson } from '../json/item-json.js';
 import type { PendingView } from '../keyspace/index.js';

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, encodeText, MalformedBytesError, requireUtf8 } 
 import { bytesLevel } from '../commands/levels.js';
 import { readSchemas, writeSchemas } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
-import { valueBytesMax, valueDepthMax } from '../commands/values.js';
+import { valueBytesMax, valueDepthMax } from '../../lib/limits.js';
 import { scanValue } from '../../lib/json/json-scanner.js';
 import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
 import { keyBytesMax } from '../../lib/keys.js';

@@ -1,4 +1,4 @@
-import { valueBytesMax } from '../commands/values.js';
+import { valueBytesMax } from '../../lib/limits.js';
 import { keyBytesMax } from '../../lib/keys.js';
 
 /*

@@ -6,14 +6,8 @@ import { decodeText, encodeText, MalformedBytesError } from '../../../src/lib/by
 import type { Random } from '../../../src/lib/random.js';
 import { revisionBump } from '../../../src/lib/revision-bump.js';
 import { lockBodyOf } from '../../../src/http/routes/lock/lock-body.js';
-import {
-  decodeCommand,
-  encodeCommand,
-  KeyValueStore,
-  levelMax,
-  valueBytesMax,
-  valueDepthMax,
-} from '../../../src/state-machine/index.js';
+import { valueBytesMax, valueDepthMax } from '../../../src/lib/limits.js';
+import { decodeCommand, encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { JsonMatcher } from '../../../src/state-machine/json/same-json.js';
 import { transactionOf } from '../../../src/http/routes/kv/txn-body.js';

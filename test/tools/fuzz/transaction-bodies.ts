@@ -1,10 +1,6 @@
 import { LIST_LIMIT_MAX } from '../../../src/http/routes/shared/read-options.js';
-import {
-  keyBytesMax,
-  transactionConditionsMax,
-  transactionDepthMax,
-  transactionOperationsMax,
-} from '../../../src/state-machine/index.js';
+import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../../src/lib/limits.js';
+import { keyBytesMax } from '../../../src/lib/keys.js';
 import type { Inputs } from './inputs.js';
 
 const kinds = ['put', 'delete', 'deletePrefix', 'get', 'list'] as const;

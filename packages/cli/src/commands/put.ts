@@ -2,7 +2,7 @@ import { fstatSync } from 'node:fs';
 import { Option } from 'commander';
 import type { Command } from 'commander';
 import type { SchemaViolation } from '../../../../src/api/schemas.js';
-import { valueBytesMax } from '../../../../src/state-machine/commands/values.js';
+import { valueBytesMax } from '../../../../src/lib/limits.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';

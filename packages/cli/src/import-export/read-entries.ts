@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
+import { valueDepthMax } from '../../../../src/lib/limits.js';
 import { validateKey } from '../../../../src/lib/keys.js';
 import { scanValue } from '../../../../src/lib/json/json-scanner.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';

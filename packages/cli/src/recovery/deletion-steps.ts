@@ -1,5 +1,5 @@
 import type { Deletion } from '../../../../src/api/answers.js';
-import { transactionOperationsMax } from '../../../../src/state-machine/commands/transactions.js';
+import { transactionOperationsMax } from '../../../../src/lib/limits.js';
 
 /** The deletions of one revision. */
 interface Step extends Omit<Deletion, 'key'> {

@@ -2,12 +2,12 @@ import { Problem } from '../../index.js';
 import { ofKey } from '../shared/key-body.js';
 import { checkedPrefix, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import {
-  conflictOf,
   transactionConditionsMax,
   transactionDepthMax,
   transactionOperationsMax,
   valueDepthMax,
-} from '../../../state-machine/index.js';
+} from '../../../lib/limits.js';
+import { conflictOf } from '../../../state-machine/index.js';
 import type { LeaseId, Operation, Transaction, TransactionCondition } from '../../../state-machine/index.js';
 import {
   checkedAt,

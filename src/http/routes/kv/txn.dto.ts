@@ -1,9 +1,5 @@
 import { z } from 'zod';
-import {
-  transactionConditionsMax,
-  transactionDepthMax,
-  transactionOperationsMax,
-} from '../../../state-machine/index.js';
+import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../../lib/limits.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import { itemSchema, lifetimeFields, nextKey, operationKey as key } from './key.dto.js';

@@ -1,6 +1,8 @@
 import type { SchemaScope } from '../../../api/schemas.js';
 import { decodeText } from '../../../lib/bytes.js';
-import { scanValue, schemaBytesMax, valueDepthMax } from '../../../state-machine/index.js';
+import { valueDepthMax } from '../../../lib/limits.js';
+import { scanValue } from '../../../lib/json/json-scanner.js';
+import { schemaBytesMax } from '../../../state-machine/index.js';
 import type { Schema } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest, QueryParameters } from '../../index.js';

@@ -3,15 +3,10 @@ import type { ProblemCode } from '../../index.js';
 import { oneLine } from '../../../lib/one-line.js';
 import { arePlainWithin } from '../../../lib/packed-entries.js';
 import type { Entries } from '../../../lib/packed-entries.js';
-import {
-  keyBytesMax,
-  scanMembers,
-  scanValue,
-  validateKey,
-  valueBytesMax as storableBytesMax,
-  valueDepthMax,
-} from '../../../state-machine/index.js';
-import type { JsonFault } from '../../../state-machine/index.js';
+import { valueBytesMax as storableBytesMax, valueDepthMax } from '../../../lib/limits.js';
+import { keyBytesMax, validateKey } from '../../../lib/keys.js';
+import { scanMembers, scanValue } from '../../../lib/json/json-scanner.js';
+import type { JsonFault } from '../../../lib/json/json-scanner.js';
 import { describeFault } from './json-fault.js';
 
 /** Characters of a key that a refusal shows. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
-import { rootTokenId, rulesPerTokenMax, validateKey, validatePrefix } from '../../../state-machine/index.js';
+import { validateKey, validatePrefix } from '../../../lib/keys.js';
+import { rootTokenId, rulesPerTokenMax } from '../../../state-machine/index.js';
 
 const access = z.enum(['read', 'write']).meta({ description: '`write` includes `read`.' });
 const visibleName = z

@@ -1,4 +1,4 @@
-import type { Token } from '../../../../../src/state-machine/index.js';
+import type { StoredToken } from '../../../../../src/api/stored-tokens.js';
 import type { Context } from '../../command.js';
 import { confirm } from '../../confirm.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
@@ -31,7 +31,7 @@ interface Outcome {
 export async function restoreAll(
   context: Context<RestoreAllFlags>,
   backup: StoredBackup,
-  saved: readonly Token[] | null,
+  saved: readonly StoredToken[] | null,
 ): Promise<void> {
   const { dryRun = false, tokensOnly = false } = context.options;
   const plan = await planIfWanted(context, backup, saved);
@@ -48,7 +48,7 @@ export async function restoreAll(
 async function planIfWanted(
   context: Context<RestoreAllFlags>,
   backup: StoredBackup,
-  saved: readonly Token[] | null,
+  saved: readonly StoredToken[] | null,
 ): Promise<TokenPlan | null> {
   const { options, output } = context;
   if ((options.tokens ?? options.tokensOnly) !== true) {

@@ -1,6 +1,5 @@
 import { MalformedBytesError } from '../../../../../src/lib/bytes.js';
-import { BackupReader } from '../../../../../src/backup/backup-reader.js';
-import { RecordReader } from '../../../../../src/state-machine/index.js';
+import { BackupReader, keysIn } from '../../../../../src/backup/backup-reader.js';
 import type { JsonSchema } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import { KeySchemas } from '../../config/key-schemas.js';
@@ -56,16 +55,8 @@ async function readBackup(bytes: AsyncIterable<Uint8Array>, targets: readonly Pa
   );
 }
 
-/** @param block - Permanent keys, which `BackupReader` has checked against the revision and level of the backup. */
 function readBlock(block: Uint8Array, targetOf: (key: string) => PastFolder | undefined): void {
-  const record = new RecordReader(block, { revision: Infinity, level: Infinity });
-  while (!record.isAtEnd) {
-    record.next();
-    const { key, extra } = record;
-    const target = targetOf(key);
-    if (target !== undefined) {
-      const bytes = Buffer.from(record.value);
-      target.add(extra?.isBytes === true ? { key, bytes } : { key, json: bytes.toString() });
-    }
+  for (const { key, value, isBytes } of keysIn(block)) {
+    targetOf(key)?.add(isBytes ? { key, bytes: Buffer.from(value) } : { key, json: Buffer.from(value).toString() });
   }
 }

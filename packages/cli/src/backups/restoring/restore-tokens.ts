@@ -1,8 +1,7 @@
-import type { TokenList } from '../../../../../src/api/tokens.js';
-import { bindingKey, byPrecedence, isUnexpired } from '../../../../../src/services/auth/bound-tokens.js';
-import { tokenInfo } from '../../../../../src/services/token/token-info.js';
-import { rootTokenId } from '../../../../../src/state-machine/index.js';
-import type { Token } from '../../../../../src/state-machine/index.js';
+import { byPrecedence, isUnexpired, tokenInfo } from '../../../../../src/api/stored-tokens.js';
+import type { StoredToken } from '../../../../../src/api/stored-tokens.js';
+import type { TokenBinding, TokenList } from '../../../../../src/api/tokens.js';
+import { rootTokenId } from '../../../../../src/backup/backup-file.js';
 import { hasCode } from '../../../../client/src/index.js';
 import { messageOf } from '../../../../client/src/message-of.js';
 import type { Context } from '../../command.js';
@@ -11,7 +10,7 @@ import { counted } from '../../output/output.js';
 import { tokenTable } from '../../output/token-table.js';
 
 export interface TokenPlan {
-  readonly missing: readonly Token[];
+  readonly missing: readonly StoredToken[];
   readonly skipped: readonly { readonly id: string; readonly name: string; readonly why: string }[];
 }
 
@@ -19,7 +18,10 @@ export interface TokenPlan {
 const alreadyExists = 'its id exists';
 
 /** Compares the tokens of a backup with those of the cluster, and shows the result. */
-export async function planTokens({ client, output }: Context<unknown>, saved: readonly Token[]): Promise<TokenPlan> {
+export async function planTokens(
+  { client, output }: Context<unknown>,
+  saved: readonly StoredToken[],
+): Promise<TokenPlan> {
   const { tokens: existing } = await client.request<TokenList>('GET', '/token?level=consistent');
   const ids = new Set(existing.map(({ id }) => id));
   if (!ids.has(rootTokenId)) {
@@ -33,7 +35,7 @@ export async function planTokens({ client, output }: Context<unknown>, saved: re
   const bindings = new Set(
     existing.filter(({ id }) => !savedIds.has(id)).map(({ binding }) => binding && bindingKey(binding)),
   );
-  const reasonToSkip = ({ id, endsMs, binding }: Token): string | null => {
+  const reasonToSkip = ({ id, endsMs, binding }: StoredToken): string | null => {
     if (ids.has(id)) {
       return alreadyExists;
     }
@@ -56,10 +58,16 @@ export async function planTokens({ client, output }: Context<unknown>, saved: re
   return { missing, skipped };
 }
 
+function bindingKey(binding: TokenBinding): string {
+  return JSON.stringify(
+    'subject' in binding ? [binding.issuer, 'subject', binding.subject] : [binding.issuer, 'group', binding.group],
+  );
+}
+
 /** Call it only once the whole backup is verified. */
 export async function createTokens(
   { client, output, interruption }: Context<unknown>,
-  tokens: readonly Token[],
+  tokens: readonly StoredToken[],
 ): Promise<void> {
   const signal = interruption();
   for (const [done, token] of tokens.entries()) {

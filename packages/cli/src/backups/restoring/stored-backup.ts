@@ -1,7 +1,7 @@
 import { ageEncodingOf, preambleBytes } from '../../../../../src/backup/backup-file.js';
 import type { BackupTokens } from '../../../../../src/backup/backup-file.js';
 import { BackupReader } from '../../../../../src/backup/backup-reader.js';
-import type { Token } from '../../../../../src/state-machine/index.js';
+import type { StoredToken } from '../../../../../src/api/stored-tokens.js';
 import { messageOf } from '../../../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import { withByteProgress } from '../../output/progress.js';
@@ -37,7 +37,7 @@ export class StoredBackup {
    * @returns Null for a backup without tokens, and for one that does not parse: a node may know a newer format.
    */
   async readTokens(): Promise<BackupTokens | null> {
-    const all: Token[] = [];
+    const all: StoredToken[] = [];
     const reader = new BackupReader({ onToken: (token) => all.push(token) });
     const isComplete = (): boolean => reader.header !== null && all.length === (reader.header.tokens?.count ?? 0);
     const replay = await lookAhead(this.plaintext(this.store.read(this.stored.name)), (chunk) => {
