@@ -33,7 +33,7 @@ describeIf(hasProgram('age'))('the commands of docs/guides/incidents.md', () => 
     const before = await cluster.run('raftctl export shops/');
     await cluster.run('raftctl del --prefix shops/', 'raftctl put later kept');
     const deleted = await cluster.follow(steps.slice(0, 1));
-    await cluster.follow(steps.slice(1, 2), { REVISION: firstNumber(deleted) - 1 });
+    await cluster.follow(steps.slice(1, 2), { BEFORE: firstNumber(deleted) - 1 });
     expect(await cluster.run('raftctl export shops/')).toBe(before);
 
     await cluster.run('raftctl del --prefix shops/');
