@@ -1,6 +1,6 @@
 /*
  * The undocumented fields of Node's sockets and HTTP parser that http/ uses. Most would fail silently if a Node version
- * changed them, so test/integration/http/node-internals.spec.ts checks each against real connections.
+ * changed them, so test/integration/http/connections/node-internals.spec.ts checks each against real connections.
  */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';

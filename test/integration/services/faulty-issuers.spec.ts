@@ -8,7 +8,7 @@ import { Logger } from '@nestjs/common';
 import { Issuer, refreshGapMs } from '../../../src/services/jwt/issuer.js';
 import { verifyJwt } from '../../../src/services/jwt/verify-jwt.js';
 import { newKey, TestIssuer } from '../../support/http/test-issuer.js';
-import { skipTime } from '../http/skip-time.js';
+import { skipTime } from '../http/token/skip-time.js';
 
 let provider: TestIssuer;
 let faulty: Server;

@@ -4,7 +4,7 @@ import TestSequencer from '@jest/test-sequencer';
 const ranks = [
   /\/system-simulation\/(situations|\w+-defects)\.spec\.ts$/,
   /\/system-simulation\/(stops|targeted-faults|workloads)\.spec\.ts$/,
-  /\/(chaos|many-seeds|system-simulation\/(fixed-seeds|slow-cluster)|mutants|full-states|explorer|cluster\/golden|http\/quota)\.spec\.ts$/,
+  /\/(chaos|many-seeds|system-simulation\/(fixed-seeds|slow-cluster)|mutants|full-states|explorer|cluster\/golden|limits\/quota)\.spec\.ts$/,
   /\/(lock-holders|raftctl|backups|commands|service|addresses|lifecycle|installed|damage.*|comparison|digests)\.spec\.ts$/,
   /\/test\/(e2e|system|soak)\/(cluster|browser|connections|image|package|durability|fuzz)\/|\/examples\/|\/embedded\./,
   /\/packages\/\w+\/test\/|\/test\/\w+\/(helm|operations|storage|http)\/|\/keyspace\//,

@@ -1,0 +1,73 @@
+import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { until } from '../../../support/eventually.js';
+import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import type { HttpHarness } from '../../../support/http/http-harness.js';
+
+let folder: string;
+let auditFile: string;
+let http: HttpHarness;
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'raftdb-audit-'));
+  auditFile = join(folder, 'audit.log');
+  http = await startHttp({ auditFile });
+  raiseLevel(http.store);
+});
+
+afterAll(async () => {
+  await http.close();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function lines(file: string, count: number): Promise<Record<string, unknown>[]> {
+  const read = () => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : []);
+  await until(() => read().length >= count, `${count} lines in ${file}`);
+  return read().map((line) => JSON.parse(line) as Record<string, unknown>);
+}
+
+it('there is a line for each change with who, what and how it ended, and no value', async () => {
+  const ask = (method: 'PUT' | 'POST' | 'DELETE' | 'GET', url: string, payload?: string, headers = {}) =>
+    http.app.inject({ method, url, headers, ...(payload === undefined ? {} : { payload }) });
+  await ask('PUT', '/key/a', '"a value"');
+  await ask('PUT', '/key/a', '"a value"', { 'if-none-match': '*' });
+  await ask('POST', '/key', '{"b": "a value", "c": 2}');
+  await ask('DELETE', '/key?prefix=b');
+  await ask('POST', '/txn', '{"then": [{"op": "put", "key": "d", "value": "a value"}, {"op": "get", "key": "a"}]}');
+  await ask('GET', '/key/a');
+  const found = await lines(auditFile, 5);
+  expect(found.map(({ action, on, outcome, revision }) => [action, on, outcome, revision])).toEqual([
+    ['put', { key: 'a' }, 'done', 1],
+    ['put', { key: 'a' }, 'CONDITION_FAILED', 1],
+    ['put', { keys: ['b', 'c'], count: 2 }, 'done', 2],
+    ['delete', { prefix: 'b' }, 'done', 3],
+    ['txn', { writes: ['d'] }, 'done', 4],
+  ]);
+  expect(found[0]).toMatchObject({ node: 'node01', token: null, from: '127.0.0.1', time: expect.any(String) });
+  expect(readFileSync(auditFile, 'utf8')).not.toContain('a value');
+});
+
+it('a file that was moved away is followed by a new one', async () => {
+  renameSync(auditFile, `${auditFile}.1`);
+  await until(() => existsSync(auditFile));
+  await http.app.inject({ method: 'PUT', url: '/key/z', payload: '1' });
+  expect(await lines(auditFile, 1)).toMatchObject([{ on: { key: 'z' } }]);
+});
+
+it('a waiter has a second line once it gets the lock', async () => {
+  const lock = () => http.app.inject({ method: 'POST', url: '/lock/job?wait=1m', payload: { ttl: '1m' } });
+  const before = (await lines(auditFile, 0)).length;
+  const first = (await lock()).json<{ fence: number }>();
+  const waiting = lock().then((response) => response.json<{ fence: number }>());
+  await lines(auditFile, before + 2);
+  await http.app.inject({ method: 'DELETE', url: `/lock/job?fence=${first.fence}` });
+  const found = (await lines(auditFile, before + 4)).filter(({ action }) => action === 'lock acquire');
+  expect(found.map(({ outcome, revision }) => [outcome, revision])).toEqual([
+    ['done', first.fence],
+    ['LOCKED', undefined],
+    ['done', (await waiting).fence],
+  ]);
+});
