@@ -1,7 +1,18 @@
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import type { ListenOptions, Server } from 'node:net';
+import type { AddressInfo, ListenOptions, Server } from 'node:net';
+import type { INestApplication } from '@nestjs/common';
+
+/** Lets a server or a Nest application listen on any free port of 127.0.0.1. @returns The port. */
+export async function listenOnLoopback(listener: Server | INestApplication<Server>): Promise<number> {
+  if ('getHttpServer' in listener) {
+    await listener.listen(0, '127.0.0.1');
+    return portOf(listener.getHttpServer());
+  }
+  await once(listener.listen(0, '127.0.0.1'), 'listening');
+  return portOf(listener);
+}
 
 /** Whether something listens at the port of this machine, or could not be kept from it. */
 export async function isPortInUse(address: { host: string; port: number }): Promise<boolean> {
@@ -39,6 +50,10 @@ async function claim(port: number): Promise<boolean> {
   } catch {
     return false;
   }
+}
+
+function portOf(server: Server): number {
+  return (server.address() as AddressInfo).port;
 }
 
 async function answers(address: { host: string; port: number }): Promise<boolean> {

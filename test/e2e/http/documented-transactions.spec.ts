@@ -9,8 +9,8 @@ import { commandsOf } from '../../support/documented-commands.js';
 import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { kept } from '../../support/kept.js';
-import { listenOnLoopback } from '../../support/http/raw-http.js';
 import { itWith } from '../../support/optional.js';
+import { listenOnLoopback } from '../../support/ports.js';
 
 const itWithCurl = itWith('curl');
 const run = promisify(execFile);

@@ -1,5 +1,4 @@
 import { connect } from 'node:net';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 
 /** The header by which a server says that it closes the connection, in either spelling. */
 const CLOSES = 'onnection: close\r\n';
@@ -11,16 +10,6 @@ export interface RawExchange {
   readonly status: number;
   /** Body of the first answer. */
   readonly body: string;
-}
-
-/** Listens on a free port of the loopback interface and names it. */
-export async function listenOnLoopback(app: NestFastifyApplication): Promise<number> {
-  await app.listen(0, '127.0.0.1');
-  const address = app.getHttpServer().address();
-  if (address === null || typeof address === 'string') {
-    throw new Error('the application listens on a port');
-  }
-  return address.port;
 }
 
 /**

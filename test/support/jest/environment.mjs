@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { trackAsyncStorages } from '../async-storages.mjs';
@@ -19,9 +20,12 @@ export default class PlainGlobalsEnvironment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+    // See ../temporary-folder.ts.
+    this.global.temporaryFolders = [];
   }
 
   async teardown() {
+    await Promise.all(this.global.temporaryFolders.map((folder) => rm(folder, { recursive: true, force: true })));
     disableAsyncStorages();
     await super.teardown();
   }

@@ -15,7 +15,8 @@ import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certific
 import { NodeTls } from '../../../src/tls/node-tls.js';
 import { defaultSettings, raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
-import { exchange, listenOnLoopback } from '../../support/http/raw-http.js';
+import { exchange } from '../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../support/ports.js';
 
 const MIB = 2 ** 20;
 const value = 'x'.repeat(1_000_000);

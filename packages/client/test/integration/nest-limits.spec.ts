@@ -3,9 +3,9 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { TokenBucket } from 'limiter';
 import { raiseLevel, startHttp } from '../../../../test/support/http/http-harness.js';
 import type { HttpHarness } from '../../../../test/support/http/http-harness.js';
-import { listenOnLoopback } from '../../../../test/support/http/raw-http.js';
 import { RaftdbHealth, WithLock } from '../../src/nestjs/index.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
+import { listenOnLoopback } from '../../../../test/support/ports.js';
 
 @Injectable()
 class Report {

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import {
   ChangeInProgressError,
@@ -13,6 +12,7 @@ import { Configuration } from '../../../../src/raft/index.js';
 import type { Member } from '../../../../src/raft/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 
@@ -115,9 +115,7 @@ describe('DELETE /cluster/members/{id}', () => {
         asked.push(`${request.method ?? ''} ${new URL(request.url ?? '', 'http://path').pathname}`);
         response.writeHead(409, { 'content-type': 'application/problem+json' }).end('{"code": "CONFLICT"}');
       });
-      leader.listen(0, '127.0.0.1');
-      await once(leader, 'listening');
-      const { port } = leader.address() as AddressInfo;
+      const port = await listenOnLoopback(leader);
       http.raft.configuration = http.raft.configuration.with(member('n2', { httpAddr: `127.0.0.1:${port}` }));
       http.raft.leaderId = 'n2';
       const answer = await remove(id, '', body);

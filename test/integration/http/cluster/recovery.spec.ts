@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Configuration } from '../../../../src/raft/index.js';
 import type { Member } from '../../../../src/raft/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 let others: Server[];
@@ -23,8 +23,8 @@ afterEach(async () => {
 /** A member that answers `GET /status` like this; null: nobody listens there. */
 async function member(id: string, answer: object | null): Promise<Member> {
   const server = createServer((_request, response) => response.end(JSON.stringify(answer)));
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const httpAddr = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const port = await listenOnLoopback(server);
+  const httpAddr = `127.0.0.1:${port}`;
   if (answer === null) {
     await new Promise((resolve) => server.close(resolve));
   } else {

@@ -1,16 +1,14 @@
-import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { expect, jest, test } from '@jest/globals';
 import { RestServer } from '../../../../src/http/server/rest-server.js';
 import { defaultSettings } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 test('parses no further requests of a connection that it closes', async () => {
   const handle = jest.fn();
   const server = new RestServer(() => undefined, { ...defaultSettings(), httpRequestBytesMax: 4096 }, null);
-  server.on('request', handle).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const socket = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => undefined);
+  const port = await listenOnLoopback(server.on('request', handle));
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
   socket.resume().write('GET / HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(1000));
   await new Promise((resolve) => socket.once('close', resolve));
   server.close();

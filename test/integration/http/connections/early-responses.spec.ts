@@ -1,14 +1,13 @@
-import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../../../packages/client/src/index.js';
 import { exportAgent } from '../../../../src/telemetry/traces/export-agent.js';
 import { Testbed } from '../../../support/connections/testbed.js';
 import { SecureClient } from '../../../support/http/secure-client.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 /** More than the kernel buffers, so that the write is still pending at the reset. */
 const body = 'x'.repeat(8_000_000);
@@ -28,9 +27,9 @@ describe.each(['http', 'https'])('a keep-alive response over %s during an upload
         socket.pause().write('HTTP/1.1 413 Too Large\r\ncontent-length: 2\r\n\r\n{}', () => tcp.resetAndDestroy());
       });
     });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const port = await listenOnLoopback(server);
     testbed.defer(() => server.close());
-    url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    url = `${scheme}://127.0.0.1:${port}`;
   });
 
   afterAll(() => testbed.destroy());

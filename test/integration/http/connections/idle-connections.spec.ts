@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { connect } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { RestServer } from '../../../../src/http/server/rest-server.js';
 import { defaultSettings } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const TIMEOUT_MS = 60_000;
 /** Node adds a second to the timeout that it announces, and two sweeps may pass. */
@@ -16,8 +17,8 @@ let client: Socket;
 beforeEach(async () => {
   jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
   server = new RestServer(() => undefined, { ...defaultSettings(), httpKeepAliveMs: TIMEOUT_MS }, null);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  client = connect((server.address() as AddressInfo).port, '127.0.0.1').resume();
+  const port = await listenOnLoopback(server);
+  client = connect(port, '127.0.0.1').resume();
 });
 
 afterEach(async () => {

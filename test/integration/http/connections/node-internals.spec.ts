@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { connect } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import {
@@ -15,6 +15,7 @@ import {
   pendingResponseOf,
 } from '../../../../src/http/connections/node-internals.js';
 import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const request = 'GET / HTTP/1.1\r\nhost: localhost\r\n\r\n';
 const dayMs = 86_400_000;
@@ -30,8 +31,8 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
 
   beforeEach(async () => {
     server = protocol === 'TLS' ? createSecureServer({ cert, key }) : createServer();
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+    const port = await listenOnLoopback(server);
+    const address = { host: '127.0.0.1', port };
     client = protocol === 'TLS' ? connectSecurely({ ...address, ca: authority.cert }) : connect(address);
     // Some tests reset the connection.
     client.on('error', () => undefined);

@@ -9,7 +9,8 @@ import { Gateway } from '../../../../src/services/gateway/gateway.js';
 import { kept } from '../../../support/kept.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { exchange, listenOnLoopback } from '../../../support/http/raw-http.js';
+import { exchange } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 let port: number;

@@ -6,8 +6,9 @@ import { Deferred } from '../../../../src/lib/deferred.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { exchange, listenOnLoopback } from '../../../support/http/raw-http.js';
+import { exchange } from '../../../support/http/raw-http.js';
 import { kept } from '../../../support/kept.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 let port: number;

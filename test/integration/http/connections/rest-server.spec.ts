@@ -1,9 +1,6 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { RestServer } from '../../../../src/http/server/rest-server.js';
@@ -12,7 +9,8 @@ import { NodeTls } from '../../../../src/tls/node-tls.js';
 import { until } from '../../../support/eventually.js';
 import { defaultSettings, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { listenOnLoopback } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 import { valid, writeTlsFolder } from '../../../support/tls-folder.js';
 
 const authority = await makeAuthority('test', valid);
@@ -25,7 +23,7 @@ describe.each(['TCP', 'TLS'])('a reset releases all that a %s connection holds',
   let port: number;
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'raftdb-rest-server-'));
+    folder = temporaryFolder();
     await writeTlsFolder(folder, authority, ['127.0.0.1']);
     const settings = { ...defaultSettings(), ...(protocol === 'TLS' && { tlsDir: folder }) };
     http = await startHttp(settings, { tls: await NodeTls.open(settings) });
@@ -39,7 +37,6 @@ describe.each(['TCP', 'TLS'])('a reset releases all that a %s connection holds',
 
   afterAll(async () => {
     await http.close();
-    await rm(folder, { recursive: true });
   });
 
   async function held(): Promise<{ connections: number; request: number; response: number }> {

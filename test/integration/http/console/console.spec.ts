@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
@@ -7,8 +6,9 @@ import { until } from '../../../support/eventually.js';
 import { ConsoleFiles } from '../../../../src/http/routes/console/console-files.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import { TokenNode } from '../../../support/http/token-node.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
-const scratch = mkdtempSync(join(tmpdir(), 'raftdb-console-'));
+const scratch = temporaryFolder();
 const folder = jest.spyOn(ConsoleFiles.prototype, 'folder').mockReturnValue(join(scratch, 'ui'));
 let node: TokenNode;
 
@@ -22,7 +22,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await node.http.close();
-  rmSync(scratch, { recursive: true });
 });
 
 const get = (url: string, headers = {}): Promise<LightMyRequestResponse> => node.send('GET', url, headers);

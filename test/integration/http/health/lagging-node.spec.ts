@@ -12,6 +12,7 @@ import { WatchService } from '../../../../src/services/watch/watch.service.js';
 import { until } from '../../../support/eventually.js';
 import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 const ask = asking(() => http);
@@ -38,7 +39,7 @@ async function fallBehind() {
 }
 
 async function watch(accept = 'application/x-ndjson') {
-  await http.app.listen(0, '127.0.0.1');
+  await listenOnLoopback(http.app);
   return fetch(`${await http.app.getUrl()}/watch?level=stale`, { headers: { accept } });
 }
 

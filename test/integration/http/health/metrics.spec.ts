@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { listenOnLoopback } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 

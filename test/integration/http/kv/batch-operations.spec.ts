@@ -1,5 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { TokenBucket } from 'limiter';
@@ -10,6 +9,7 @@ import { Deferred } from '../../../../src/lib/deferred.js';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
 import { batchLevel } from '../../../../src/state-machine/index.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 let node: TokenNode;
 
@@ -234,14 +234,13 @@ test('batches wait while as many of their writes are pending as the node takes, 
 });
 
 test('the audit log has a line for each write', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'raftdb-batch-'));
+  const folder = temporaryFolder();
   const auditFile = join(folder, 'audit.log');
   await start({ auditFile });
   await run([put('a'), get('a'), { op: 'delete', key: 'b', ifRevision: 7 }]);
-  // An open log would create its file again while the folder is being removed.
+  // Writes the pending lines.
   await node.http.app.get(AuditLog).onApplicationShutdown();
   const lines = (await readFile(auditFile, 'utf8')).trimEnd().split('\n');
-  await rm(folder, { recursive: true });
   expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
     { action: 'put', on: { key: 'a' }, outcome: 'done', revision: 1, token: { name: 'root' } },
     { action: 'delete', on: { key: 'b' }, outcome: 'CONDITION_FAILED' },

@@ -9,9 +9,10 @@ import type { Lease, Lock } from '../../../../src/api/answers.js';
 import type { Settings } from '../../../../src/config/table/settings.js';
 import { labeledNamesMax } from '../../../../src/services/limits/client-counters.js';
 import { LockService } from '../../../../src/services/lock/lock.service.js';
-import { exchange, listenOnLoopback } from '../../../support/http/raw-http.js';
+import { exchange } from '../../../support/http/raw-http.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 import type { Headers } from '../../../support/http/token-node.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const ttl = { ttl: '1h' };
 const sockets: Socket[] = [];

@@ -6,7 +6,8 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { NoMemberError } from '../../../../src/consensus/callers/consensus.errors.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { exchange, listenOnLoopback } from '../../../support/http/raw-http.js';
+import { exchange } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 let port: number;

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globa
 import { PROMPT_REFUSALS_MAX } from '../../../../src/http/hooks/load-shedding.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { listenOnLoopback } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 let port: number;

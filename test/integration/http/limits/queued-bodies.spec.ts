@@ -5,7 +5,7 @@ import type { RestServer } from '../../../../src/http/server/rest-server.js';
 import { Scheduler } from '../../../../src/ports/scheduler.port.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { listenOnLoopback } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const body = JSON.stringify('x'.repeat(40_000));
 let http: HttpHarness;

@@ -8,6 +8,7 @@ import { QuotaService } from '../../../../src/services/quota/quota.service.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 /** With a key of one letter it counts 10,000 bytes. */
 const value = 'x'.repeat(10_000 - 205);
@@ -159,7 +160,7 @@ it('releases a backup whose client left before the response began', async () => 
     },
   });
   http.raft.gate = gate.promise;
-  await http.app.listen(0, '127.0.0.1');
+  await listenOnLoopback(http.app);
   const arrived = once(http.app.getHttpServer(), 'request');
   const failed = fetch(`${await http.app.getUrl()}/backup`).catch(() => undefined);
   const [, response] = (await arrived) as [unknown, ServerResponse];

@@ -7,6 +7,7 @@ import { until } from '../../../support/eventually.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { asking, passTime, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let http: HttpHarness;
 
@@ -220,7 +221,7 @@ test('a node that stops refuses the requests that wait, and takes their places b
 });
 
 test('a lock that is granted after its client has disconnected is released', async () => {
-  await http.app.listen(0, '127.0.0.1');
+  await listenOnLoopback(http.app);
   const server = http.app.getHttpServer();
   const connected = once(server, 'connection') as Promise<[Socket]>;
   const client = request(`${await http.app.getUrl()}/lock/gone`, { method: 'POST' }).on('error', () => undefined);

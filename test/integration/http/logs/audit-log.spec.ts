@@ -1,18 +1,17 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { until } from '../../../support/eventually.js';
 import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 let folder: string;
 let auditFile: string;
 let http: HttpHarness;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-audit-'));
+  folder = temporaryFolder();
   auditFile = join(folder, 'audit.log');
   http = await startHttp({ auditFile });
   raiseLevel(http.store);
@@ -20,7 +19,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await http.close();
-  await rm(folder, { recursive: true, force: true });
 });
 
 async function lines(file: string, count: number): Promise<Record<string, unknown>[]> {

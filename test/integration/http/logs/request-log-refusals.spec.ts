@@ -8,7 +8,8 @@ import type { RequestTracer } from '../../../../src/telemetry/request-record.js'
 import { Telemetry } from '../../../../src/telemetry/telemetry.js';
 import { defaultSettings, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { exchange, listenOnLoopback } from '../../../support/http/raw-http.js';
+import { exchange } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const headers = 'host: localhost\r\nconnection: close\r\nx-forwarded-for: 127.0.0.7\r\n';
 const beginTrace = jest.fn<RequestTracer['begin']>(() => null);

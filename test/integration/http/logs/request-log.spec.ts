@@ -11,7 +11,8 @@ import { RequestLog } from '../../../../src/telemetry/request-log.js';
 import { Telemetry } from '../../../../src/telemetry/telemetry.js';
 import { defaultSettings, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
-import { exchange, listenOnLoopback } from '../../../support/http/raw-http.js';
+import { exchange } from '../../../support/http/raw-http.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const slowMs = 30_000;
 const traceId = 'ab'.repeat(16);

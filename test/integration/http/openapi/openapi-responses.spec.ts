@@ -12,9 +12,9 @@ import {
 import { Replica } from '../../../../src/consensus/replica.js';
 import { QuotaService } from '../../../../src/services/quota/quota.service.js';
 import { operations, requestOf } from '../../../support/http/api-operations.js';
-import { listenOnLoopback } from '../../../support/http/raw-http.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 import type { Headers } from '../../../support/http/token-node.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 import { Contract } from './openapi-contract.js';
 
 interface Options {

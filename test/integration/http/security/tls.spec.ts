@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { RequestOptions } from 'node:https';
@@ -9,14 +9,15 @@ import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { afterEach, beforeAll, expect, test } from '@jest/globals';
 import { defaultSettings, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
 import type { IssuedCertificate } from '../../../../src/tls/issue-certificates.js';
 import { NodeTls } from '../../../../src/tls/node-tls.js';
+import { listenOnLoopback } from '../../../support/ports.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 import { valid, writeTlsFolder } from '../../../support/tls-folder.js';
 
 let folder: string;
@@ -24,7 +25,7 @@ let authority: IssuedCertificate;
 let http: HttpHarness | null = null;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-tls-'));
+  folder = temporaryFolder();
   authority = await makeAuthority('test', valid);
   await renew();
 });
@@ -33,8 +34,6 @@ afterEach(async () => {
   await http?.close();
   http = null;
 });
-
-afterAll(() => rm(folder, { recursive: true }));
 
 /** Gives the node a new certificate. @returns It. */
 function renew(names = ['localhost', '127.0.0.1']): Promise<IssuedCertificate> {
@@ -51,8 +50,7 @@ async function start(more: Partial<ReturnType<typeof defaultSettings>> = {}) {
     ...settings,
   });
   http = await startHttp(settings, { tls });
-  await http.app.listen(0, '127.0.0.1');
-  return { port: Number(new URL(await http.app.getUrl()).port), tls };
+  return { port: await listenOnLoopback(http.app), tls };
 }
 
 async function ask(port: number, path: string, options: RequestOptions = {}) {

@@ -10,6 +10,7 @@ import { until } from '../../../support/eventually.js';
 import { inSeconds, TestIssuer } from '../../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 import type { Headers } from '../../../support/http/token-node.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const kinds = ['secrets', 'bound subjects', 'subjects of one group'] as const;
 const forms = ['token', 'cookie'] as const;
@@ -43,7 +44,7 @@ beforeAll(async () => {
     clientLockWaitsMax: 1,
     clientOverrides: ['root:requests=0'],
   });
-  await node.http.app.listen(0, '127.0.0.1');
+  await listenOnLoopback(node.http.app);
   url = await node.http.app.getUrl();
 });
 

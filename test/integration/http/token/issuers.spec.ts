@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { refreshGapMs } from '../../../../src/services/jwt/issuer.js';
@@ -7,6 +6,7 @@ import { JwtVerifier } from '../../../../src/services/jwt/jwt-verifier.js';
 import { until } from '../../../support/eventually.js';
 import { newKey, TestIssuer } from '../../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 import { skipTime } from './skip-time.js';
 
 const sub = 'system:serviceaccount:billing:worker';
@@ -20,7 +20,7 @@ let local: object;
 
 beforeEach(async () => {
   server = await TestIssuer.start();
-  folder = mkdtempSync(join(tmpdir(), 'raftdb-issuers-'));
+  folder = temporaryFolder();
   writeFileSync(join(folder, 'token'), 'own\n');
   writeFileSync(join(folder, 'ca.crt'), '');
   provider = { url: server.url, audience: 'raftdb' };
@@ -31,7 +31,6 @@ afterEach(async () => {
   jest.restoreAllMocks();
   await node.http.close();
   await server.stop();
-  rmSync(folder, { recursive: true });
 });
 
 /** Binds the service account to a token for each of `bound`, named after the issuer. */

@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { TokenBucket } from 'limiter';
@@ -11,6 +10,7 @@ import { bindingLevel, KeyValueStore } from '../../../../src/state-machine/index
 import { until } from '../../../support/eventually.js';
 import { inSeconds, newKey, TestIssuer } from '../../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 import { skipTime } from './skip-time.js';
 
 let issuer: TestIssuer;
@@ -30,14 +30,13 @@ async function start(ofIssuer = {}, settings = {}): Promise<void> {
 
 beforeEach(async () => {
   issuer = await TestIssuer.start();
-  folder = mkdtempSync(join(tmpdir(), 'raftdb-jwt-'));
+  folder = temporaryFolder();
 });
 
 afterEach(async () => {
   jest.restoreAllMocks();
   await node.http.close();
   await issuer.stop();
-  rmSync(folder, { recursive: true });
 });
 
 test.each([

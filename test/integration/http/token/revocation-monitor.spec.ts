@@ -12,6 +12,7 @@ import { WatchService } from '../../../../src/services/watch/watch.service.js';
 import { until } from '../../../support/eventually.js';
 import { bearer, endings, joinToken, TokenNode } from '../../../support/http/token-node.js';
 import type { Ending, Headers } from '../../../support/http/token-node.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 const deadlineMs = 15_000;
 
@@ -22,7 +23,7 @@ const sent: ClientRequest[] = [];
 
 beforeAll(async () => {
   node = await TokenNode.start();
-  await node.http.app.listen(0, '127.0.0.1');
+  await listenOnLoopback(node.http.app);
   url = await node.http.app.getUrl();
   // More than the buffers of a connection hold.
   const value = Buffer.from(JSON.stringify('x'.repeat(250_000)));

@@ -7,6 +7,7 @@ import type { Command } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
 import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 import { EventReader } from '../../../support/watch/events.js';
 import type { WatchedEvent } from '../../../support/watch/events.js';
 
@@ -16,7 +17,7 @@ let origin: string;
 beforeAll(async () => {
   http = await startHttp();
   raiseLevel(http.store);
-  await http.app.listen(0, '127.0.0.1');
+  await listenOnLoopback(http.app);
   origin = await http.app.getUrl();
 });
 

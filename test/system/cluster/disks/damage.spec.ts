@@ -1,25 +1,16 @@
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { DataSource } from 'typeorm';
 import { sqliteFile } from '../../../../src/storage/sqlite/connect-sqlite.js';
 import { freePorts } from '../../../support/ports.js';
 import { Failpoints } from '../../../support/cluster/failpoints.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 /** Processes start slowly on a busy machine. */
-let folder: string;
+const folder = temporaryFolder();
 let count = 0;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'raftdb-damage-'));
-});
-
-afterAll(async () => {
-  await rm(folder, { recursive: true, force: true });
-});
 
 async function newNode(env: Readonly<Record<string, string>> = {}): Promise<NodeProcess> {
   count += 1;

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { makeCertificates } from '../../../../src/commands/make-certificates.js';
@@ -9,8 +8,9 @@ import { ProcessCluster, quickBootstrap, stableLeader } from '../../../support/c
 import { shippedNode } from '../../../support/cluster/shipped-node.js';
 import { newKey, TestIssuer } from '../../../support/http/test-issuer.js';
 import { hangFile } from '../../../support/hung-file.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'raftdb-hung-'));
+const folder = temporaryFolder();
 const secret = 's'.repeat(40);
 const pathOf = (name: string): string => join(folder, name);
 const certificates = ['tls.crt', 'tls.key', 'ca.crt'].map((name) => `tls/localhost/${name}`);
@@ -45,7 +45,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await cluster.destroy();
-  rmSync(folder, { recursive: true });
 });
 
 async function put(jwt: string): Promise<number> {

@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
@@ -9,6 +7,7 @@ import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../../support/cluster/process-cluster.js';
 import { SmallDisks } from '../../../support/storage/small-disks.js';
 import { checkCapability, describeIf, hasProgram } from '../../../support/optional.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 const MIB = 2 ** 20;
 
@@ -110,7 +109,7 @@ describeWhereAllowed('a node alone on a small disk', () => {
   let node: NodeProcess;
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'raftdb-full-'));
+    folder = temporaryFolder();
     failpoints = new Failpoints(join(folder, 'n1'));
     const [http = 0, raft = 0] = await freePorts(2);
     const addresses = { id: 'n1', http: `127.0.0.1:${http}`, raft: `127.0.0.1:${raft}`, folder };
@@ -123,7 +122,6 @@ describeWhereAllowed('a node alone on a small disk', () => {
   afterEach(async () => {
     await node.stop('SIGKILL');
     await alone.unmount();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   it('says that no space is left where it cannot start for that, and starts once there is some', async () => {

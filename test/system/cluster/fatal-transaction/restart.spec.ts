@@ -1,16 +1,16 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
 import { at } from '../../../../src/lib/assert.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 // The files beside this one are the data of a level 4 node that overflowed its stack while it applied its last entry: a
 // transaction that writes 123244 to `size`, deletes prefixes, and has 17 inner transactions with an `else`.
 test('a node applies the transaction that crashed the previous release, and accepts writes', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'raftdb-e2e-'));
+  const folder = temporaryFolder();
   const addresses = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const node = new NodeProcess({ id: 'n0', http: at(addresses, 0), raft: at(addresses, 1), folder });
   try {
@@ -29,6 +29,5 @@ test('a node applies the transaction that crashed the previous release, and acce
     expect(await node.json('/key/later?timeout=60s', { method: 'PUT', body: '1' })).toMatchObject({ status: 200 });
   } finally {
     await node.stop('SIGKILL');
-    await rm(folder, { recursive: true, force: true });
   }
 });

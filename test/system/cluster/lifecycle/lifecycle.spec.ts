@@ -2,11 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { mainFile } from '../../../support/cluster/build.js';
 import { shippedNode } from '../../../support/cluster/shipped-node.js';
 import { untilReady } from '../../../support/cluster/until-ready.js';
@@ -14,16 +13,9 @@ import { until } from '../../../support/eventually.js';
 import { freePorts } from '../../../support/ports.js';
 import { NodeProcess, raftd } from '../../../support/cluster/node-process.js';
 import { itWith } from '../../../support/optional.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
-let folder: string;
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-life-'));
-});
-
-afterAll(async () => {
-  await rm(folder, { recursive: true, force: true });
-});
+const folder = temporaryFolder();
 
 async function newNode(id: string): Promise<NodeProcess> {
   const [http = 0, raft = 0] = await freePorts(2);

@@ -1,10 +1,9 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
 import { read, tryPut } from '../../../support/http/http-client.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 import { warnings } from '../../../support/warnings.js';
 
 let folder: string;
@@ -12,7 +11,7 @@ let nodes: NodeProcess[];
 let args: string[];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-bootstrap-'));
+  folder = temporaryFolder();
   const ports = await freePorts(6);
   nodes = [0, 1, 2].map((place) => {
     const [http, raft] = [`127.0.0.1:${ports[2 * place] ?? 0}`, `127.0.0.1:${ports[2 * place + 1] ?? 0}`];
@@ -23,7 +22,6 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
-  await rm(folder, { recursive: true, force: true });
 });
 
 function node(place: number): NodeProcess {

@@ -1,5 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
@@ -7,6 +6,7 @@ import { at } from '../../../../src/lib/assert.js';
 import { read, tryPut } from '../../../support/http/http-client.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import type { ClusterView } from '../../../support/cluster/process-cluster.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 let folder: string;
 let file: string;
@@ -14,7 +14,7 @@ let nodes: NodeProcess[];
 let args: string[];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-members-file-'));
+  folder = temporaryFolder();
   file = join(folder, 'members');
   const ports = await freePorts(10);
   nodes = [0, 1, 2, 3, 4].map((ordinal) => {
@@ -27,7 +27,6 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
-  await rm(folder, { recursive: true, force: true });
 });
 
 async function view(): Promise<ClusterView> {

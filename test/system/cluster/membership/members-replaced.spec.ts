@@ -1,13 +1,12 @@
-import { once } from 'node:events';
 import { cp, mkdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { at } from '../../../../src/lib/assert.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../../support/cluster/process-cluster.js';
 import { startExcluded } from '../../../support/cluster/excluded-node.js';
+import { listenOnLoopback } from '../../../support/ports.js';
 
 let cluster: ProcessCluster;
 let former: NodeProcess;
@@ -59,12 +58,12 @@ it('a replaced instance that comes back in the place of its successor is never r
 });
 
 it('nor is it ready while its question about the members is pending', async () => {
-  const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
-  await once(silent, 'listening');
+  const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+  const port = await listenOnLoopback(silent);
   try {
     await former.stop('SIGKILL');
     // It waits an election timeout for all whom it asks.
-    former.start('-join', `127.0.0.1:${(silent.address() as AddressInfo).port}`, '--election-timeout-ms', '30000');
+    former.start('-join', `127.0.0.1:${port}`, '--election-timeout-ms', '30000');
     await hearsLeader(former);
     expect(await look(former)).toMatchObject({ isReady: false });
   } finally {

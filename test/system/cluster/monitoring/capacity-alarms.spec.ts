@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
@@ -7,6 +6,7 @@ import { Failpoints } from '../../../support/cluster/failpoints.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { checkCapability, describeIf, hasProgram } from '../../../support/optional.js';
 import { SmallDisks } from '../../../support/storage/small-disks.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 const MIB = 2 ** 20;
 const rootToken = 'a-root-token-for-the-test-of-full-states';
@@ -94,7 +94,7 @@ describeIf(hasProgram('mount') && checkCapability('permission to mount', await S
   'a full node',
   () => {
     beforeEach(async () => {
-      folder = mkdtempSync(join(tmpdir(), 'raftdb-full-'));
+      folder = temporaryFolder();
       writeFileSync(join(folder, 'root'), rootToken);
       failpoints = new Failpoints(join(folder, 'n1'));
       const [http = 0, raft = 0] = await freePorts(2);
@@ -106,7 +106,6 @@ describeIf(hasProgram('mount') && checkCapability('permission to mount', await S
     afterEach(async () => {
       await node.stop('SIGKILL');
       await disks.unmount();
-      rmSync(folder, { recursive: true, force: true });
     });
 
     it.each<Full[][]>([

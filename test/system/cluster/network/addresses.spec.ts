@@ -1,8 +1,5 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { until } from '../../../support/eventually.js';
@@ -18,6 +15,7 @@ import {
 } from '../../../support/cluster/named-cluster.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { endOf, startIn } from '../../../support/raftctl.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 /** How long two clusters whose names lead to each other are watched: a node that disturbs them campaigns ten times. */
 const watchedMs = 20_000;
@@ -29,7 +27,7 @@ let ports: readonly number[];
 let started: HostedNode[];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-addresses-'));
+  folder = temporaryFolder();
   hosts = new Hosts(folder);
   ports = await freePorts(2);
   started = [];
@@ -37,7 +35,6 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await Promise.all(started.map((node) => node.stop('SIGKILL')));
-  await rm(folder, { recursive: true, force: true });
 });
 
 async function cluster(name: string, network: string): Promise<HostedNode[]> {

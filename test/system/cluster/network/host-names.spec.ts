@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
 import { at } from '../../../../src/lib/assert.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { hasProgram, mayRun } from '../../../support/optional.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 const names = ['cluster-host-01', 'cluster-host-02', 'cluster-host-03'];
 
@@ -19,15 +19,14 @@ let folder: string;
 let network: ChildProcess;
 let nodes: NodeProcess[];
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-host-names-'));
+beforeEach(() => {
+  folder = temporaryFolder();
   nodes = [];
 });
 
 afterEach(async () => {
   await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
   network.kill();
-  await rm(folder, { recursive: true, force: true });
 });
 
 /** A host whose installer wrote its name into /etc/hosts; the others are known by other addresses, as from a name service. */

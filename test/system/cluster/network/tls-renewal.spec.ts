@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { askNode } from '../../../support/cluster/ask-node.js';
@@ -14,6 +13,7 @@ import { makeCertificates } from '../../../../src/commands/make-certificates.js'
 import { swapLink, writeOver } from '../../../support/replace-files.js';
 import type { Files } from '../../../support/replace-files.js';
 import { SecureClient } from '../../../support/http/secure-client.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 const timeoutMs = 60_000;
 const untrusted = 'its certificate is not signed by a CA that this node trusts';
@@ -27,7 +27,7 @@ let nodes: LaunchedNode[] = [];
 let client: SecureClient;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'raftdb-renewal-'));
+  folder = temporaryFolder();
   ports = await freePorts(8);
   for (const authority of ['first', 'second']) {
     await makeCertificates({ hosts, folder: join(folder, authority) });
@@ -40,7 +40,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(nodes.map((node) => node.stop(10_000)));
-  await rm(folder, { recursive: true, force: true });
 });
 
 it('all certificates and their authority are replaced while clients write, and a node that was away comes back', async () => {

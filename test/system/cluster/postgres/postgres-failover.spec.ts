@@ -1,5 +1,4 @@
-import { mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../../support/postgres/postgres-server.js';
@@ -10,6 +9,7 @@ import type { NodeProcess } from '../../../support/cluster/node-process.js';
 import { describeIf } from '../../../support/optional.js';
 import { canStartPostgres } from '../../../support/postgres/postgres.js';
 import { ProcessCluster } from '../../../support/cluster/process-cluster.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 const refusal = /Postgres has lost acknowledged writes .* lagging standby .* replace this node.* raftd recover/;
 
@@ -67,7 +67,7 @@ describeIf(canStartPostgres())('after a failover to a standby that lacks acknowl
   }
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'raftdb-failover-'));
+    folder = temporaryFolder();
     // Only processes crash here, and syncing each copy of the server would take most of the time.
     server = await PostgresServer.start({ folder, settings: ['fsync=off'] });
   });
@@ -75,7 +75,6 @@ describeIf(canStartPostgres())('after a failover to a standby that lacks acknowl
   afterEach(async () => {
     await cluster.destroy();
     await server.stop();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   it('one node refuses to start until it is replaced, and nothing is lost', async () => {

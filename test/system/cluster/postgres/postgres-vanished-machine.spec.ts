@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { PostgresProcess } from '../../../support/postgres/postgres-process.js';
@@ -7,6 +6,7 @@ import { linkTrial, Machine } from '../../../support/cluster/linked-machines.js'
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { describeIf, hasProgram, mayRun } from '../../../support/optional.js';
 import { canStartPostgres } from '../../../support/postgres/postgres.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 /** By default the server probes every second, and the node derives `tcp_user_timeout` from that. */
 const hasDefaultTimeouts = process.env.RAFTDB_TEST_DEFAULT_KEEPALIVES !== undefined;
@@ -57,7 +57,7 @@ describeIf(canStartPostgres() && mayLinkMachines)('a node on Postgres whose mach
   }
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'raftdb-vanished-'));
+    folder = temporaryFolder();
     [database, vanishing] = await Machine.pair();
     const access = join(folder, 'pg_hba.conf');
     writeFileSync(access, 'host all all samenet trust\n');
@@ -73,7 +73,6 @@ describeIf(canStartPostgres() && mayLinkMachines)('a node on Postgres whose mach
     await server.stop('SIGQUIT');
     database.remove();
     vanishing.remove();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   it('starts elsewhere with its data, and the former process writes nothing when it returns', async () => {

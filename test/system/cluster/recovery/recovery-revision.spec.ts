@@ -1,7 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { beforeEach, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { withStores } from '../../../../src/commands/offline.js';
 import { startNextEpoch } from '../../../../src/commands/recover-data.js';
@@ -12,6 +9,7 @@ import type { Entry } from '../../../../src/raft/index.js';
 import { encodeCommand, KeyValueStore } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';
 import { defaultSettings } from '../../../support/http/http-harness.js';
+import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 const bump = 1_000_000_000;
 const self = { id: 'node01', httpAddr: 'one.test:8091', raftAddr: 'one.test:8089' };
@@ -20,11 +18,7 @@ let dataDir: string;
 
 beforeEach(() => {
   Logger.overrideLogger(false);
-  dataDir = mkdtempSync(join(tmpdir(), 'raftdb-recovery-'));
-});
-
-afterEach(() => {
-  rmSync(dataDir, { recursive: true });
+  dataDir = temporaryFolder();
 });
 
 /**
