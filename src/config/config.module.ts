@@ -17,7 +17,7 @@ export function configModule(settings: Settings): Promise<DynamicModule> {
   return ConfigModule.forRoot({
     isGlobal: true,
     ignoreEnvFile: true,
-    ignoreEnvVars: true,
+    validatePredefined: false,
     skipProcessEnv: true,
     load: [registerAs(namespace, () => settings)],
   });
