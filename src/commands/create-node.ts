@@ -26,7 +26,7 @@ export async function createNode(
   const options = { abortOnError: false, logger };
   const root = AppModule.register(settings, tls, overrides);
   const adapter = new HttpAdapter(settings, tls);
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const app = await NestFactory.create<NestFastifyApplication>(root, adapter, options);
   await app.get(RequestPipeline).install(telemetry);
   return app;

@@ -36,7 +36,7 @@ export async function runOffline(
 
 /** Opens the stores of a node for `work`. @throws StorageError if another process uses them. */
 export async function withStores<T>(options: StorageOptions, work: (stores: Stores) => Promise<T>): Promise<T> {
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const context = await NestFactory.createApplicationContext(StorageModule.register(options), { abortOnError: false });
   try {
     return await work({ log: context.get(LogStore), snapshots: context.get(SnapshotStore) });

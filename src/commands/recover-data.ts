@@ -61,7 +61,7 @@ function existing(settings: Settings): StorageOptions {
 export async function writeNextEpoch(stores: Stores, { keep, bump: revisionBump }: RecoverRequest): Promise<NextEpoch> {
   const [self] = keep;
   const store = new KeyValueStore();
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
   const found = await loadState(stores, store, self.id);
   const commands = recoveryCommands(store, found.durable, revisionBump);
   // A node may start in this process next.

@@ -171,7 +171,9 @@ function throws(work: () => unknown): boolean {
     work();
     return false;
   } catch (error) {
-    expect(error).toBeInstanceOf(MalformedBytesError);
+    if (!(error instanceof MalformedBytesError)) {
+      throw error;
+    }
     return true;
   }
 }

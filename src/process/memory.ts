@@ -19,7 +19,7 @@ export function isMemoryPressure(level: keyof typeof pressureLevels, memoryBytes
  * An eager measurement is Node's only way to start an incremental collection: `gc()` would block for a large heap.
  */
 export async function collectGarbage(): Promise<void> {
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- It is only put back.
+  // oxlint-disable-next-line typescript/unbound-method -- It is only put back.
   const { emitWarning } = process;
   // The first call warns that the function is experimental, which would break a log in JSON.
   process.emitWarning = (): void => undefined;

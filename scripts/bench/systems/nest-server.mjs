@@ -17,7 +17,7 @@ class KeyController {
   }
 }
 
-// eslint-disable-next-line @typescript-eslint/no-extraneous-class -- It is decorated below.
+// oxlint-disable-next-line typescript/no-extraneous-class -- It is decorated below.
 class AppModule {}
 
 // JavaScript has no syntax for decorators.

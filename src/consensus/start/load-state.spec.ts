@@ -95,7 +95,7 @@ describe('a start', () => {
   });
 
   function start(disk = new InMemoryDisk()) {
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the store has the methods of the port, which it must not import
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the store has the methods of the port, which it must not import
     return loadState({ log: disk.start().log, snapshots }, machine, 'n1');
   }
 

@@ -121,7 +121,7 @@ export class Connection {
     }
     // A request can start after its connection has closed, and a closed socket knows its peer only if it was asked
     // before.
-    // eslint-disable-next-line @typescript-eslint/no-unused-expressions
+    // oxlint-disable-next-line no-unused-expressions
     socket.remoteAddress;
     this.replaceIdleTimer();
     if (this.kernel.isOpen) {

@@ -132,6 +132,7 @@ export class PendingView extends KeyView {
       if (from === null) {
         return;
       }
+      // oxlint-disable-next-line no-useless-assignment -- the head of the loop reads it
       entries = this.stored.slotsIn({ from, until: range.until });
     }
   }

@@ -179,7 +179,9 @@ function expectMessageOrRefusal(bytes: Uint8Array): void {
   try {
     message = decodeMessage(bytes);
   } catch (error) {
-    expect(error).toBeInstanceOf(MalformedBytesError);
+    if (!(error instanceof MalformedBytesError)) {
+      throw error;
+    }
     return;
   }
   expect(decodeMessage(encodeMessage(message))).toEqual(message);

@@ -127,7 +127,7 @@ it('the log of version 0.2.0 replays with its own results where level 5 has othe
   const stores = new LocalSqliteStores(copy, () => undefined);
   try {
     const store = new KeyValueStore();
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
     const { snapshot, entries } = (await loadState(stores, store, 'alone')).durable;
     expect([store.level, store.peek().leases.size, store.peek().auth.tokens.required]).toEqual([4, 2, true]);
 
@@ -153,7 +153,7 @@ it('the data of version 0.3.0 hold what level 5 adds: a capacity, and several at
   const stores = new LocalSqliteStores(copy, () => undefined);
   try {
     const store = new KeyValueStore();
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
     const { entries } = (await loadState(stores, store, 'alone')).durable;
     const attempts = entries
       .filter(({ kind }) => kind === 'command')
@@ -193,7 +193,7 @@ describe('the data of version 0.4.0 hold bytes, batches, schemas and bound token
     const whole = { bytes: 6, batch: batchResults, schemas: 3, boundTokens: 2 };
     const none = { bytes: 0, batch: [], schemas: 0, boundTokens: 0 };
     const store = new KeyValueStore();
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
     const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
     expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([6, whole, none]);
 
@@ -256,7 +256,7 @@ describe('the data of version 0.5.0 hold kept lifetimes and lasting versions in 
     };
     const none = { kept: routes.map(() => ['', '', '', '']), versions: [] };
     const store = new KeyValueStore();
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
     const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
     expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([7, whole, none]);
 
@@ -303,7 +303,7 @@ describe('the data of version 0.6.0 hold expiries and the rules of leases in the
     const whole = { written: ['timely', 'extended'], remembered: ['timely', 'extended'], mayRenew: [true, false] };
     const none = { written: [], remembered: [], mayRenew: [null, null] };
     const store = new KeyValueStore();
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
     const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
     expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([8, whole, none]);
 

@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- The specs of two tiers share these tests. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

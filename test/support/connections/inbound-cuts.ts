@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- The specs of two tiers share these tests. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';

@@ -9,7 +9,6 @@ import type { Mode, Recorded } from './replay.js';
 const engine = { KeyValueStore, encodeCommand, schemaBlock };
 
 /** Declares the tests that compare each log with its recorded digests. */
-// eslint-disable-next-line jest/no-export -- the specs of both tiers share these tests
 export function describeLogs(logs: readonly LogDefinition[]): void {
   const all = JSON.parse(readFileSync(recordedFile, 'utf8')) as Record<string, Recorded | undefined>;
 

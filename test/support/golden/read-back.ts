@@ -61,7 +61,7 @@ export async function readBack(
   id: string,
 ): Promise<{ readonly node: GoldenNode; readonly state: GoldenState }> {
   const store = new KeyValueStore();
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- a port is a shape, as for Nest
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- a port is a shape, as for Nest
   const { identity, durable } = await loadState(stores, store, id);
   const snapshotIndex = durable.snapshot?.lastIncludedIndex ?? 0;
   for (const { index, kind, timeMs, data } of durable.entries) {

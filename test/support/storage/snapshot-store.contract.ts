@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- A contract is a set of tests that each store's own spec runs. */
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { StoreFixture, StartedStores } from './store-fixture.js';
 import { chunksAt, members, metadata, takeSnapshot } from './samples.js';

@@ -1,4 +1,3 @@
-/* eslint-disable jest/no-export -- A contract is a set of tests that each store's own spec runs. */
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { crc32 } from 'node:zlib';
 import { at } from '../../../src/lib/assert.js';

@@ -48,10 +48,8 @@ function begin(id = 'r1'): CommandResult {
 /** Sends all blocks of the source. @returns How many there were. */
 function sendAll(from = 0): number {
   const blocks = [...source.backup().blocks];
-  for (const [chunk, records] of blocks.entries()) {
-    if (chunk >= from) {
-      expect(step({ step: 'chunk', chunk, records })).toEqual({ kind: 'staged' });
-    }
+  for (const [chunk, records] of [...blocks.entries()].slice(from)) {
+    expect(step({ step: 'chunk', chunk, records })).toEqual({ kind: 'staged' });
   }
   return blocks.length;
 }

@@ -19,7 +19,7 @@ async function refusalOf(chunks: Uint8Array[]): Promise<unknown> {
   await log.open('n1');
   await log.write(append(entries({ first: 1, last: 3 }), hardState(1, 3)));
   await takeSnapshot(snapshots, 3, { chunks });
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- a port is a shape, as for Nest
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- a port is a shape, as for Nest
   const outcome = loadState(disk.start(), new KeyValueStore(), 'n1');
   return outcome.then(
     () => null,

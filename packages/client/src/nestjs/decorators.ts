@@ -9,7 +9,7 @@ import { wrapMethod } from './wrap-method.js';
 import type { AsyncMethodDecorator } from './wrap-method.js';
 
 /** The name of a lock, or a function that derives it from the arguments of the call. */
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the arguments are those of the user's method
+// oxlint-disable-next-line typescript/no-explicit-any -- the arguments are those of the user's method
 export type LockName = string | ((...args: any[]) => string);
 
 /** Decorates methods that take the arguments of a job, or fewer. */

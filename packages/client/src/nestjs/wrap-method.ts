@@ -4,7 +4,7 @@ import type { Call } from './call.js';
 import { Coordination } from './coordination.js';
 import { COORDINATION, copyMetadata, IS_WRAPPED, metadata } from './metadata.js';
 
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the arguments are those of the user's method
+// oxlint-disable-next-line typescript/no-explicit-any -- the arguments are those of the user's method
 type AsyncMethod = (...args: any[]) => Promise<unknown>;
 
 /** Decorates methods that return a Promise. TypeScript refuses others: what is decorated returns one in any case. */

@@ -14,7 +14,7 @@ export function tokenFileReader(path: string): () => Promise<string> {
   try {
     accessSync(path, constants.R_OK);
   } catch (error) {
-    // eslint-disable-next-line preserve-caught-error -- the cause has the path
+    // oxlint-disable-next-line preserve-caught-error -- the cause has the path
     throw new TypeError(`RaftdbClient: tokenFile cannot be read (${String((error as { code?: string }).code)}).`);
   }
   let hang: Error | null = null;

@@ -87,6 +87,7 @@ async function perform({ kind, number }: Step, key: string, versions: Versions):
         Array.from({ length: 1 + (number % 6) }, (_, index) => ({ min: index, max: -1 })),
       );
     case 'typo':
+      // oxlint-disable-next-line jest/no-conditional-expect -- only this kind of step is refused
       await expect(admin.put(key, { min: 0, max: 1, mxa: 2 })).rejects.toMatchObject({ code: 'SCHEMA_VIOLATION' });
       return [];
     case 'delete':

@@ -131,7 +131,7 @@ it.each([
   ['a string', 'a string'],
 ])('retries work that throws %p, and then records the failure', async (thrown, error) => {
   await makeDue();
-  // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- work can throw anything
+  // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- work can throw anything
   startReplica('a', () => Promise.reject(thrown));
   await untilStatus('failed');
   expect([summary(), errors]).toEqual([

@@ -65,7 +65,7 @@ afterAll(() => server.stop());
 async function serve(...providers: Provider[]): Promise<NestFastifyApplication> {
   const imports = [RaftdbModule.forRoot(server.options())];
   const compiled = await Test.createTestingModule({ imports, providers, controllers: [Route] }).compile();
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest declares these options as a class
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest declares these options as a class
   const app = compiled.createNestApplication<NestFastifyApplication>(new FastifyAdapter(), { logger: false });
   apps.push(app);
   await holdClock(app.init());

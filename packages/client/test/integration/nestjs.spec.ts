@@ -74,7 +74,7 @@ async function start(
   const raftdb = RaftdbModule.forRoot(options);
   const app = await NestFactory.createApplicationContext(
     { module: AppModule, imports: [raftdb, ...imports], providers: providers ?? [] },
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest reads a plain object
     quiet,
   );
   apps.push(app);
@@ -577,7 +577,7 @@ it('makes the client of options that are injected, and closes it with the applic
   class OptionsModule {}
   const useFactory = (options: Options): ClientOptions => options.createRaftdbOptions();
   for (const options of [{ imports: [OptionsModule], inject: [Options], useFactory }, { useClass: Options }]) {
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest reads a plain object
     const app = await NestFactory.createApplicationContext(RaftdbModule.forRootAsync(options), quiet);
     const client = app.get(RaftdbClient);
     await client.put('injected', 1);

@@ -17,7 +17,7 @@ export async function startReplica<Service>(service: Type<Service>, options: Cli
     imports: [RaftdbModule.forRoot(options), ManualScheduler],
     providers: [service],
   };
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const app = await NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
   apps.push(app);
   return app.get(service);

@@ -120,7 +120,7 @@ function partiesOf({
   metadata,
   clientId,
 }: SignInProvider): [oauth.AuthorizationServer, oauth.Client, oauth.TokenEndpointRequestOptions] {
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- the node passes on plain HTTP only for loopback addresses
+  // oxlint-disable-next-line typescript/no-deprecated -- the node passes on plain HTTP only for loopback addresses
   const options = { [oauth.allowInsecureRequests]: true, signal: AbortSignal.timeout(requestTimeoutMs) };
   return [{ issuer: '', ...metadata }, { client_id: clientId }, options];
 }

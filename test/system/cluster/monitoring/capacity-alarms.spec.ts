@@ -77,17 +77,21 @@ async function fill(states: readonly Full[]) {
   const isQuotaFull = states.includes('quota');
   expect(await write(isQuotaFull ? 30 : 16, (place) => `data/${place}`)).toBe(isQuotaFull ? 507 : 200);
   if (states.includes('log')) {
-    await failpoints.holdSnapshots(true);
-    // A snapshot in progress is not held.
-    await restart();
-    expect(await write(1000, () => 'data/small', 3900)).toBe(503);
-    // Uses up the room that is left for any write.
-    expect(await write(1000, () => 'data/small', 10)).toBe(503);
+    await fillLog();
   }
   if (states.includes('disk')) {
     await disks.fill(node.dataDir, 3 * MIB);
     await failpoints.holdSnapshots(false);
   }
+}
+
+async function fillLog(): Promise<void> {
+  await failpoints.holdSnapshots(true);
+  // A snapshot in progress is not held.
+  await restart();
+  expect(await write(1000, () => 'data/small', 3900)).toBe(503);
+  // Uses up the room that is left for any write.
+  expect(await write(1000, () => 'data/small', 10)).toBe(503);
 }
 
 describeIf(hasProgram('mount') && checkCapability('permission to mount', await SmallDisks.areAllowed()))(

@@ -131,7 +131,7 @@ export class SimulatedHost implements NodeHost {
   }
 }
 
-// eslint-disable-next-line @typescript-eslint/no-extraneous-class -- Nest names a module by a class
+// oxlint-disable-next-line typescript/no-extraneous-class -- Nest names a module by a class
 class DiskModule {}
 
 /** Nest has one logger for all nodes, so the running process names the author of a line. */

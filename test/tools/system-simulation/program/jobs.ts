@@ -106,7 +106,7 @@ function createApplication(
   const raftdb = RaftdbModule.forRoot('127.0.0.1');
   const withClient = [...(raftdb.providers ?? []), { provide: RaftdbClient, useValue: program.client }];
   const root = { module: Root, imports: [{ ...raftdb, providers: withClient }], providers: [Scheduler, type] };
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Nest reads a plain object
   return NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
 }
 
