@@ -42,7 +42,7 @@ export abstract class PeerTransport {
   /** Sends the message or drops it. Never blocks and never throws. */
   abstract send(message: PeerMessage): void;
 
-  /** Sets the receiver of messages. It is called in the order of arrival on each connection, before any later I/O event. */
+  /** Sets the receiver of messages. It is called synchronously, in the order of arrival on each connection. */
   abstract onMessage(handler: (message: PeerMessage) => void): void;
 
   /** Sets the handler for each dial that a member's host refuses while no connection to that member is open, in either direction. */

@@ -1,35 +1,39 @@
-import { Controller, UseFilters } from '@nestjs/common';
-import { EventPattern, Payload } from '@nestjs/microservices';
+import { Controller } from '@nestjs/common';
+import { EventPattern } from '@nestjs/microservices';
 import type { PeerMessage, PeerMessageType } from '../ports/member-messages.js';
-import { FatalErrorFilter } from './links/fatal-error.filter.js';
+import { PeerServer } from './links/peer-server.js';
 import { TcpPeerTransport } from './tcp-peer-transport.js';
 
 /**
  * Receives the RPCs of peers, and passes them to the Raft loop. Responses are events too: Raft repeats whatever is lost,
  * so no sender waits for one.
  *
- * A guard, pipe or interceptor must apply to the whole class. On a single method, it would let other messages overtake.
+ * {@link PeerServer} calls these methods directly, so guards, pipes, interceptors and filters do not apply (ADR 14).
  */
 @Controller()
-@UseFilters(FatalErrorFilter)
 export class RaftController {
-  constructor(private readonly transport: TcpPeerTransport) {}
+  constructor(
+    private readonly transport: TcpPeerTransport,
+    server: PeerServer,
+  ) {
+    server.routeTo(this);
+  }
 
   /** Votes and pre-votes (Raft paper §5.2), and the request to campaign at once (Ongaro 2014 §3.10). See `raft/election/`. */
   @EventPattern<PeerMessageType[]>(['requestVote', 'requestVoteResponse', 'timeoutNow'])
-  requestVote(@Payload() message: PeerMessage): void {
+  requestVote(message: PeerMessage): void {
     this.transport.deliver(message);
   }
 
   /** Log replication and heartbeats (Raft paper §5.3). See `raft/replication/`. */
   @EventPattern<PeerMessageType[]>(['appendEntries', 'appendEntriesResponse', 'heartbeat', 'heartbeatResponse'])
-  appendEntries(@Payload() message: PeerMessage): void {
+  appendEntries(message: PeerMessage): void {
     this.transport.deliver(message);
   }
 
   /** Catching up from a snapshot (Raft paper §7). */
   @EventPattern<PeerMessageType[]>(['installSnapshot', 'installSnapshotResponse'])
-  installSnapshot(@Payload() message: PeerMessage): void {
+  installSnapshot(message: PeerMessage): void {
     this.transport.deliver(message);
   }
 
@@ -41,7 +45,7 @@ export class RaftController {
     'readIndexResponse',
     'watchCommits',
   ])
-  forward(@Payload() message: PeerMessage): void {
+  forward(message: PeerMessage): void {
     this.transport.deliver(message);
   }
 
@@ -52,13 +56,13 @@ export class RaftController {
     'progressRequest',
     'progressResponse',
   ])
-  manageMembers(@Payload() message: PeerMessage): void {
+  manageMembers(message: PeerMessage): void {
     this.transport.deliver(message);
   }
 
   /** The comparison of the replicas (ADR 6). See `consensus/comparison/`. */
   @EventPattern<PeerMessageType[]>(['compareState', 'compareStateResponse', 'stateDiverged'])
-  compareState(@Payload() message: PeerMessage): void {
+  compareState(message: PeerMessage): void {
     this.transport.deliver(message);
   }
 }

@@ -1,17 +1,21 @@
 import type { Socket } from 'node:net';
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { MetadataScanner } from '@nestjs/core';
 import { ServerTCP } from '@nestjs/microservices';
+import { PATTERN_METADATA } from '@nestjs/microservices/constants.js';
 import { assert } from '../../lib/assert.js';
+import type { PeerMessage } from '../../ports/member-messages.js';
 import { isNamed } from '../../tls/certificate-names.js';
 import { MixedPort } from '../../tls/mixed-port.js';
 import { AcceptedLinks } from './accepted-links.js';
-import { stopProcess } from './fatal-error.filter.js';
 import { FrameSocket, frameSocketClass } from './frame-socket.js';
 import type { InboundFrame } from './frame-socket.js';
 import { readMessage } from './read-message.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './transport-options.js';
 import type { PeerTls, TransportOptions } from './transport-options.js';
+
+type Handler = (message: PeerMessage) => void;
 
 /**
  * Listens to peers as the strategy of a Nest microservice:
@@ -24,6 +28,8 @@ export class PeerServer extends ServerTCP {
   private readonly log = new ThrottledLogger(new Logger('PeerServer'), performance);
   /** Null: connections are not secure. */
   private readonly secure: MixedPort | null;
+  /** By the type of message. */
+  private readonly handlers = new Map<string, Handler>();
 
   constructor(
     @Inject(TRANSPORT_OPTIONS) options: TransportOptions,
@@ -76,23 +82,33 @@ export class PeerServer extends ServerTCP {
     });
   }
 
+  /** Registers the `@EventPattern` methods of a controller, without the wrappers that Nest puts around them (ADR 14). */
+  routeTo(controller: object): void {
+    for (const name of new MetadataScanner().getAllMethodNames(Reflect.getPrototypeOf(controller))) {
+      const method = Reflect.get(controller, name) as Handler;
+      for (const pattern of (Reflect.getMetadata(PATTERN_METADATA, method) ?? []) as string[]) {
+        this.handlers.set(pattern, method.bind(controller));
+      }
+    }
+  }
+
   /**
-   * Passes the message of a frame to `RaftController`. Its type is the pattern. Frames of connections that this node
-   * dialled come here too.
-   *
-   * It calls the handler that Nest has registered, because `handleMessage` costs too much (ADR 14).
+   * Passes the message of a frame to the method whose pattern is its type, which has run when this returns. Frames of
+   * connections that this node dialled come here too.
    */
   receive(frame: InboundFrame): void {
     try {
       const message = readMessage(frame, this.links.identity?.nodeId ?? null);
       if (message !== null) {
-        const handler = this.messageHandlers.get(message.type);
+        const handler = this.handlers.get(message.type);
         assert(handler !== undefined, 'every type of message has a handler');
-        void handler(message);
+        handler(message);
       }
     } catch (error) {
-      // The connection would only close.
-      stopProcess(error);
+      // The connection would swallow the error. It is a broken invariant, so the process must stop.
+      process.nextTick(() => {
+        throw error;
+      });
     }
   }
 

@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import { Configuration } from '../../../src/raft/index.js';
@@ -104,17 +103,14 @@ describe('peers that know each other', () => {
     }
   });
 
-  it('deliver every type of message, in the order of arrival and before the next turn of the event loop', async () => {
+  it('deliver every type of message as soon as it has arrived', async () => {
     const [a] = await pair();
-    const ofEachType = Object.values(arbitraryMessages).flatMap((messages) =>
+    const arrived = Object.values(arbitraryMessages).flatMap((messages) =>
       fc.sample(messages, { numRuns: 1, seed: 1 }),
     );
-    const arrived = [...ofEachType, ...ofEachType.toReversed()];
-    const nextTurn = setImmediate();
     for (const message of arrived) {
       a.deliver({ ...message, from: 'b', fromInstance: 'b-disk', to: 'a' });
     }
-    await nextTurn;
 
     expect(a.received.map(({ type }) => type)).toEqual(arrived.map(({ type }) => type));
   });
@@ -385,7 +381,7 @@ describe('start and stop', () => {
     });
   });
 
-  // Nest would log it, and the node would continue with a broken state.
+  // The connection would swallow it, and the node would continue with a broken state.
   it('an error of the handler is thrown where it stops the process', async () => {
     const [a] = await pair();
     const broken = new Error('a broken invariant');
@@ -395,7 +391,6 @@ describe('start and stop', () => {
     const later: unknown[] = [];
     const nextTick = jest.spyOn(process, 'nextTick').mockImplementation((action) => later.push(action));
     a.deliver({ type: 'timeoutNow', from: 'b', fromInstance: 'b-disk', to: 'a', term: 1 });
-    await setImmediate();
     nextTick.mockRestore();
 
     expect(later).toHaveLength(1);
