@@ -27,7 +27,10 @@ export function endResponse(response: ServerResponse, body: BodyText | null): vo
 export function endCorked(): void {
   const responses = corked.splice(0);
   for (const response of responses) {
-    response.uncork();
+    // TLS completes a write only later, so `end` would follow it with an empty one, which costs a second system call.
+    if (!('encrypted' in response.req.socket)) {
+      response.uncork();
+    }
   }
   for (const response of responses) {
     response.end();
