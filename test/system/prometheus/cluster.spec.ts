@@ -161,7 +161,8 @@ describeWithPrometheus('Prometheus, scraping three nodes with TLS and a token,',
     await fired('BackupMissing');
     await fired('EventLoopBlocked', async () => {
       at(cluster.nodes, 2).signal('SIGSTOP');
-      await sleep(600);
+      // The alert needs 500 ms, and an idle node can miss 250 ms of a suspension.
+      await sleep(800);
       at(cluster.nodes, 2).signal('SIGCONT');
     });
   });
