@@ -45,9 +45,10 @@ function retryHeadersOf({ call, deadline, expiry }: Attempt): Headers {
   }
   // The age says how long ago an earlier attempt may have taken effect. A node needs it to refuse a late retry that it may have
   // forgotten, and to know that a batch can no longer be split.
-  const isLate = deadline.uncertainMs > retentionMarginMs;
-  if (deadline.isUncertain && (isLate || rulesOf(call).isOptional === true)) {
-    headers['idempotency-age'] = secondsOf(deadline.uncertainMs);
+  const { uncertainMs, isUncertain } = deadline;
+  const isLate = uncertainMs > retentionMarginMs;
+  if (isUncertain && (isLate || rulesOf(call).isOptional === true)) {
+    headers['idempotency-age'] = secondsOf(uncertainMs);
   }
   return headers;
 }
