@@ -1,5 +1,5 @@
 import { systemRuntime } from '../runtime.js';
-import type { Cancel, Runtime } from '../runtime.js';
+import type { Cancel } from '../runtime.js';
 import { TimeoutError } from './transport.js';
 import type { HttpRequest } from './transport.js';
 
@@ -12,16 +12,15 @@ export class ResponseTimer {
   constructor(
     private readonly limits: Pick<HttpRequest, 'patienceMs' | 'wholeMs'>,
     private readonly onTimeout: (error: TimeoutError) => void,
-    private readonly runtime: Runtime = systemRuntime,
   ) {
-    this.startedMs = runtime.nowMs();
+    this.startedMs = systemRuntime.nowMs();
     this.lastDataMs = this.startedMs;
     this.cancel = this.checkAfter(limits.patienceMs);
   }
 
   /** The headers or a chunk have arrived. Moving the timer each time would be slow, so {@link check} sets it again. */
   recordData(): void {
-    this.lastDataMs = this.runtime.nowMs();
+    this.lastDataMs = systemRuntime.nowMs();
     if (this.limits.wholeMs === null) {
       this.stop();
     }
@@ -34,7 +33,7 @@ export class ResponseTimer {
   /** Calls `onTimeout` if a timeout has passed, even if the timer has not fired yet. @returns Whether the request may continue. */
   check(): boolean {
     const { patienceMs: idleTimeoutMs, wholeMs: totalTimeoutMs } = this.limits;
-    const nowMs = this.runtime.nowMs();
+    const nowMs = systemRuntime.nowMs();
     const leftMs = Math.min(this.lastDataMs + idleTimeoutMs, this.startedMs + (totalTimeoutMs ?? Infinity)) - nowMs;
     this.cancel();
     if (leftMs > 0) {
@@ -46,6 +45,6 @@ export class ResponseTimer {
   }
 
   private checkAfter(ms: number): Cancel {
-    return this.runtime.setTimer(() => this.check(), ms);
+    return systemRuntime.setTimer(() => this.check(), ms);
   }
 }
