@@ -2,7 +2,8 @@ import type { Socket } from 'node:net';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { MetadataScanner } from '@nestjs/core';
 import { ServerTCP } from '@nestjs/microservices';
-import { PATTERN_METADATA } from '@nestjs/microservices/constants.js';
+import type { PatternMetadata } from '@nestjs/microservices';
+import { ListenerMetadataExplorer } from '@nestjs/microservices/listener-metadata-explorer.js';
 import { assert } from '../../lib/assert.js';
 import type { PeerMessage } from '../../ports/member-messages.js';
 import { isNamed } from '../../tls/certificate-names.js';
@@ -14,8 +15,6 @@ import { readMessage } from './read-message.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './transport-options.js';
 import type { PeerTls, TransportOptions } from './transport-options.js';
-
-type Handler = (message: PeerMessage) => void;
 
 /**
  * Listens to peers as the strategy of a Nest microservice:
@@ -29,7 +28,7 @@ export class PeerServer extends ServerTCP {
   /** Null: connections are not secure. */
   private readonly secure: MixedPort | null;
   /** By the type of message. */
-  private readonly handlers = new Map<string, Handler>();
+  private readonly handlers = new Map<PatternMetadata, (message: PeerMessage) => void>();
 
   constructor(
     @Inject(TRANSPORT_OPTIONS) options: TransportOptions,
@@ -84,10 +83,11 @@ export class PeerServer extends ServerTCP {
 
   /** Registers the `@EventPattern` methods of a controller, without the wrappers that Nest puts around them (ADR 14). */
   routeTo(controller: object): void {
-    for (const name of new MetadataScanner().getAllMethodNames(Reflect.getPrototypeOf(controller))) {
-      const method = Reflect.get(controller, name) as Handler;
-      for (const pattern of (Reflect.getMetadata(PATTERN_METADATA, method) ?? []) as string[]) {
-        this.handlers.set(pattern, method.bind(controller));
+    for (const { patterns, targetCallback } of new ListenerMetadataExplorer(new MetadataScanner()).explore(
+      controller,
+    )) {
+      for (const pattern of patterns) {
+        this.handlers.set(pattern, targetCallback.bind(controller));
       }
     }
   }

@@ -9,7 +9,11 @@ import { leaveOptional, nameClassesAlone, requireBanner, unbundled } from '../..
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const ofNest = ['common', 'config', 'core', 'microservices', 'platform-fastify', 'swagger', 'testing'];
-const packages = [...ofNest.map((name) => `@nestjs/${name}`), '@nestjs/microservices/constants.js', 'zod'];
+const packages = [
+  ...ofNest.map((name) => `@nestjs/${name}`),
+  '@nestjs/microservices/listener-metadata-explorer.js',
+  'zod',
+];
 
 // npm describes what is installed in node_modules/.package-lock.json.
 const inputs = [
