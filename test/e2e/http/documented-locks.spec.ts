@@ -26,6 +26,18 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
+itWith('curl').each([
+  ['fails', 'exit 7', 7],
+  ['loses its lock', 'curl -sX DELETE "$STORE/key?prefix=locks/"', 1],
+])('the example script reports a job that %s, and leaves the day to the next run', async (_, job, code) => {
+  const script = readPage('examples/shell/nightly.sh').replace('localhost:8091', new URL(origin).host);
+  await writeFile(join(folder, 'nightly'), `#!/bin/sh\n${job}\n`, { mode: 0o755 });
+  const run = promisify(execFile)('sh', ['-c', script], { cwd: folder, env: { ...process.env, STORE: origin } });
+  await expect(run).rejects.toMatchObject({ code });
+  expect((await http.app.inject('/key/nightly')).statusCode).toBe(404);
+  expect(http.store.read().locks.holder('locks/nightly')).toBeNull();
+});
+
 itWith('curl')('the example script runs the job once a day', async () => {
   const script = readPage('examples/shell/nightly.sh').replace('localhost:8091', new URL(origin).host);
   await writeFile(join(folder, 'nightly'), '#!/bin/sh\necho done >> log\n', { mode: 0o755 });
