@@ -3,15 +3,18 @@ import { HttpResponse } from './http-response.js';
 
 const transientStatuses = [429, 503, 504];
 
+/** Other requests may accept an event stream too, but would take the status 200 for a success. */
+const streamedWatch = /^\/watch(?:$|\?(?!(?:.*&)?wait=))/;
+
 /**
  * Turns a transient error into an `end` event if the client is an `EventSource`, which never reconnects after a status
  * other than 200.
  *
  * The event repeats the client's cursor, because nothing was sent after it.
  */
-export function eventSourceResponse({ headers, url }: FastifyRequest, response: HttpResponse): HttpResponse {
+export function eventSourceResponse({ method, headers, url }: FastifyRequest, response: HttpResponse): HttpResponse {
   const { status, headers: types, body } = response;
-  if (!transientStatuses.includes(status)) {
+  if (!transientStatuses.includes(status) || method !== 'GET' || !streamedWatch.test(url)) {
     return response;
   }
   const isProblem = typeof body === 'string' && types.some((value) => value.startsWith('application/problem+json'));

@@ -169,6 +169,17 @@ describe('the rate limit', () => {
       body: 'event: end\ndata: {"revision":7,"reason":"TOO_MANY_REQUESTS"}\n\n',
     });
   });
+
+  test.each([
+    ['PUT', '/key/a', 1],
+    ['GET', '/key/watch', undefined],
+    ['GET', '/watch?since=7&wait=1s', undefined],
+  ])('refuses %s %s with its status, although it accepts an event stream', async (method, url, body) => {
+    await start({ clientRequestsPerSecond: 1 });
+    await drain();
+    const headers = { ...app, accept: 'application/json, text/event-stream' };
+    expect((await node.send(method, url, headers, body)).statusCode).toBe(429);
+  });
 });
 
 describe('the limit on watches', () => {
