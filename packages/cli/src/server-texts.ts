@@ -9,6 +9,7 @@ const ours: readonly (readonly [theirs: string, ours: string])[] = [
   ['POST /lease', '`raftctl lease grant`'],
   ['with level=stale', 'with --level stale'],
   ['Send a token that is valid, as "Authorization: Bearer ID.SECRET".', 'The cluster requires a valid token.'],
+  [' The root token is "root." followed by the secret in the root token file.', ''],
 ];
 
 /** A text of the server for whoever types commands. */

@@ -102,7 +102,7 @@ export function accessProblem(refusal: AccessRefusal, client: Client | null = nu
     }
     return new Problem(
       'UNAUTHENTICATED',
-      'Send a token that is valid, as "Authorization: Bearer ID.SECRET". Nothing was changed.',
+      'Send a token that is valid, as "Authorization: Bearer ID.SECRET". The root token is "root." followed by the secret in the root token file. Nothing was changed.',
     );
   }
   const { need } = refusal;
