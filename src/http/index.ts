@@ -16,6 +16,7 @@ export { copyIfCapacity, joinIfCapacity, reserveCapacity, withCapacity } from '.
 export { expectedProblem } from './responses/problem.filter.js';
 export { HttpProblem } from './responses/problem.js';
 export * from './openapi/api-docs.js';
+export * from './openapi/api-problems.js';
 export { schemaRef } from './openapi/named-schemas.js';
 export { problemSchema, violationSchema } from './openapi/problem.dto.js';
 export { ParsedRequest } from './requests/api-request.js';

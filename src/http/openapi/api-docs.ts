@@ -1,45 +1,12 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
-import type { ProblemCode } from '../../api/problems.js';
-import { problemKinds } from '../responses/problem.js';
 import { QueryParameter } from '../requests/query-parameter.decorator.js';
 import type { ParameterSchema } from '../requests/query-parameter.decorator.js';
 import { TIMEOUT_MS_MAX } from '../requests/query-parameters.js';
 import { schemaRef } from './named-schemas.js';
-import { problemSchema } from './problem.dto.js';
 
-/** Errors of every route that reads a JSON body. */
-export const bodyProblems: readonly ProblemCode[] = [
-  'INVALID_JSON',
-  'BODY_TOO_LARGE',
-  'UNSUPPORTED_MEDIA_TYPE',
-  'REQUEST_TIMEOUT',
-];
-
-/** Errors of every route that needs a leader. */
-export const waitingProblems: readonly ProblemCode[] = [
-  'STARTING',
-  'NO_LEADER',
-  'NO_MEMBER',
-  'SHUTTING_DOWN',
-  'OVERLOADED',
-];
-
-/** Of every request that changes a lease or a lock. */
-export const leaseWriteProblems: readonly ProblemCode[] = [
-  ...waitingProblems,
-  'UPGRADE_PENDING',
-  'CROSS_SITE',
-  'OUTCOME_UNKNOWN',
-  'STORAGE_FULL',
-  'IDEMPOTENCY_KEY_REUSED',
-  'EXPIRY_REJECTED',
-];
-
-type ResponseHeaders = Record<string, { description: string; schema: { type: 'string' | 'integer' } }>;
-
-type HeadersByCode = Readonly<Partial<Record<ProblemCode, ResponseHeaders>>>;
+export type ResponseHeaders = Record<string, { description: string; schema: { type: 'string' | 'integer' } }>;
 
 /** Describes headers of an answer by name. */
 export function headersOf(descriptions: Readonly<Record<string, string>>): ResponseHeaders {
@@ -53,28 +20,6 @@ export const requestIdHeader = headersOf({
   'X-Request-Id': "Identifies the request in the log. Echoes the request's `X-Request-Id` if it is valid.",
 });
 
-const retryAfterHeader = headersOf({ 'Retry-After': 'Seconds to wait before retrying.' });
-
-/** Errors of every route that can need a token. Verifying an unknown token needs the leader, or its issuer. */
-const authProblems: readonly ProblemCode[] = [
-  'UNAUTHENTICATED',
-  'FORBIDDEN',
-  'TOO_MANY_REQUESTS',
-  ...waitingProblems,
-  'NOT_READY',
-];
-
-/** Errors that do not depend on the route. They share one response, `4XX`. */
-const protocolProblems: readonly ProblemCode[] = [
-  'METHOD_NOT_ALLOWED',
-  'REQUEST_TIMEOUT',
-  'BODY_TOO_LARGE',
-  'UNSUPPORTED_MEDIA_TYPE',
-  'EXPECTATION_FAILED',
-  'MISDIRECTED',
-  'HEADERS_TOO_LARGE',
-];
-
 /** The 200 response of a route. */
 export function ApiJsonResponse(
   description: string,
@@ -82,55 +27,6 @@ export function ApiJsonResponse(
   headers: ResponseHeaders = requestIdHeader,
 ): MethodDecorator {
   return ApiResponse({ status: 200, description, headers, schema: schemaRef(schema) });
-}
-
-/**
- * Documents the errors of a route, grouped by status.
- *
- * @param codes - Those of this route besides those of every route.
- * @param headers - Further headers by code.
- */
-export function ApiProblems(codes: readonly ProblemCode[], headers: HeadersByCode = {}): MethodDecorator {
-  return ApiPublicProblems([...codes, ...authProblems], headers);
-}
-
-/** As {@link ApiProblems}, for a route that never needs a token. */
-export function ApiPublicProblems(codes: readonly ProblemCode[], headers: HeadersByCode = {}): MethodDecorator {
-  const all = [...new Set<ProblemCode>([...codes, 'INVALID_PARAMETER', 'BAD_REQUEST', 'INTERNAL'])];
-  const statuses = [...new Set(all.map((code) => problemKinds[code].status))].sort((a, b) => a - b);
-  return applyDecorators(
-    ...statuses.map((status) => {
-      const ofStatus = all.filter((code) => problemKinds[code].status === status);
-      return ApiProblemResponse(status, ofStatus, headers);
-    }),
-    ApiProblemResponse(
-      '4XX',
-      protocolProblems.filter((code) => !all.includes(code)),
-      headers,
-    ),
-  );
-}
-
-function ApiProblemResponse(
-  status: number | '4XX',
-  codes: readonly ProblemCode[],
-  headers: HeadersByCode,
-): MethodDecorator {
-  return ApiResponse({
-    status,
-    description: codes.map((code) => `\`${code}\`: ${problemKinds[code].title}`).join('. '),
-    headers: Object.assign(
-      {},
-      requestIdHeader,
-      ...codes.map((code) => problemHeaders(code, headers[code])),
-    ) as ResponseHeaders,
-    content: {
-      'application/problem+json': {
-        schema: schemaRef(problemSchema),
-        examples: Object.fromEntries(codes.map((code) => [code, { $ref: `#/components/examples/${code}` }])),
-      },
-    },
-  });
 }
 
 /** A revision or a fencing token as a parameter. */
@@ -245,8 +141,4 @@ export function ApiRequestId(): MethodDecorator & ClassDecorator {
     'X-Request-Id',
     'Identifies the request: 1 to 128 visible ASCII characters; anything else is replaced.',
   );
-}
-
-function problemHeaders(code: ProblemCode, more: ResponseHeaders | undefined): ResponseHeaders {
-  return { ...(problemKinds[code].retryAfter === undefined ? {} : retryAfterHeader), ...more };
 }

@@ -66,3 +66,10 @@ export function resolveOnePath(): object {
     },
   };
 }
+
+/** Turns a streamed watch into a long poll, because the explorer shows a response only once it has ended. The browser runs its text. */
+export function pollWatches(request: { readonly url: string }): object {
+  const url = new URL(request.url, 'http://relative');
+  const isStream = url.searchParams.get('wait') === null && /^(?!.*\/(?:key|lock)\/).*\/watch$/.test(url.pathname);
+  return isStream ? Object.assign(request, { url: `${request.url}${url.search === '' ? '?' : '&'}wait=10s` }) : request;
+}

@@ -1,17 +1,14 @@
 import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import type { OpenAPIObject } from '@nestjs/swagger';
-import type { ProblemCode } from '../../api/problems.js';
 import type { Settings } from '../../config/table/settings.js';
 import { programVersion } from '../../config/reading/program-version.js';
-import { Problem } from '../../services/context/problem.js';
-import { consensusDetails, problemBody } from '../responses/problem-response.js';
-import { problemKinds } from '../responses/problem.js';
 import { indentJson } from '../responses/pretty-json.js';
-import { resolveOnePath, showBodiesAsSent } from './explorer-plugin.js';
+import { foldDetails, foldStyles } from './explorer-folds.js';
+import { pollWatches, resolveOnePath, showBodiesAsSent } from './explorer-plugin.js';
 import { namedSchemas } from './named-schemas.js';
 
-const description = `1. **Write a key:** open \`POST /key\` below, click **Try it out**, then **Execute**.
+const description = `1. **Write a key:** open \`POST /key\` below and click **Execute**.
 2. **Read it back** with \`GET /key/{path}\`, then try \`GET /watch\` and \`POST /lock/{path}\`. The examples are prefilled.
 3. **Got a 401?** Click **Authorize** and enter a token. The root token is \`root.\` followed by the secret in the root token file.
 
@@ -60,17 +57,7 @@ export function makeDocument(app: INestApplication): OpenAPIObject {
     .build();
   const document = SwaggerModule.createDocument(app, base, { operationIdFactory: (_controller, method) => method });
   Object.values(document.paths).forEach(completeOperations);
-  const examples = Object.fromEntries(problemCodes.map((code) => [code, { value: exampleOf(code) }]));
-  return { ...document, components: { ...document.components, schemas: namedSchemas(), examples } };
-}
-
-const problemCodes = Object.keys(problemKinds) as ProblemCode[];
-
-/** An error as it is answered. */
-function exampleOf(code: ProblemCode): unknown {
-  const details: Readonly<Partial<Record<ProblemCode, string>>> = consensusDetails;
-  const problem = new Problem(code, details[code] ?? `${problemKinds[code].title}.`);
-  return JSON.parse(problemBody(problem, 'kq0Zr3u9T1yPZc5a-1f'));
+  return { ...document, components: { ...document.components, schemas: namedSchemas() } };
 }
 
 /** The order in which people fill them in. */
@@ -79,8 +66,14 @@ const parameterLocations = ['path', 'query', 'header'];
 function completeOperations(path: OpenAPIObject['paths'][string]): void {
   for (const operation of [path.get, path.head, path.put, path.post, path.patch, path.delete]) {
     operation?.parameters?.sort((left, right) => locationRank(left) - locationRank(right));
-    if (operation !== undefined && !(401 in operation.responses)) {
+    if (operation !== undefined && !JSON.stringify(operation.responses).includes('UNAUTHENTICATED')) {
       operation.security = [];
+    }
+  }
+  // A response to HEAD has no body, not even for an error.
+  for (const response of Object.values(path.head?.responses ?? {})) {
+    if (response !== undefined && 'content' in response) {
+      delete response.content;
     }
   }
 }
@@ -96,15 +89,23 @@ const consoleLink = String.raw`document.body.prepend(Object.assign(document.crea
   style: 'position: absolute; top: 16px; right: 20px; font: 600 16px sans-serif; color: #2b6cb0',
 }));`;
 
+/** The top bar has only Swagger's logo, and there is only one server to choose. All errors have the same schema. */
+const styles = `.swagger-ui :is(.topbar, .schemes-server-container),
+.swagger-ui .response:not([data-code^="2"]) :is(.response-controls, .model-example) { display: none !important }`;
+
 /** Serves the explorer at `/docs` and the document at `/docs/openapi.json`; both work without a leader. */
 export function setUpExplorer(app: INestApplication, { ui }: Settings): void {
   SwaggerModule.setup('docs', app, () => makeDocument(app), {
     jsonDocumentUrl: 'docs/openapi.json',
     yamlDocumentUrl: 'docs/openapi.yaml',
     customSiteTitle: 'raftdb',
-    // The top bar has only Swagger's logo, and there is only one server to choose.
-    customCss: '.swagger-ui .topbar, .swagger-ui .schemes-server-container { display: none !important }',
+    customCss: styles + foldStyles,
     customJsStr: `window.indentJson = ${indentJson.toString()};${ui ? consoleLink : ''}`,
-    swaggerOptions: { plugins: [showBodiesAsSent, resolveOnePath], defaultModelsExpandDepth: 0 },
+    swaggerOptions: {
+      plugins: [showBodiesAsSent, resolveOnePath, foldDetails],
+      requestInterceptor: pollWatches,
+      tryItOutEnabled: true,
+      defaultModelsExpandDepth: 0,
+    },
   });
 }

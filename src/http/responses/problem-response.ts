@@ -1,9 +1,9 @@
 import { STATUS_CODES } from 'node:http';
-import type { ProblemBody } from '../../api/answers.js';
+import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../api/problem-kinds.js';
 import type { ProblemCode } from '../../api/problems.js';
 import type { Problem } from '../../services/context/problem.js';
 import { HttpResponse } from './http-response.js';
-import { HttpProblem, problemKinds } from './problem.js';
+import { HttpProblem } from './problem.js';
 
 /** What clients are told about consensus errors. The errors' own messages are for the node's log. */
 export const consensusDetails = {
@@ -28,13 +28,11 @@ export const consensusDetails = {
 export const awaitingStorageDetail =
   "The node's storage (Postgres or its disk) is unavailable; nothing was changed. Retry, or use another node. GET /status shows the cause.";
 
-export const PROBLEM_CONTENT_TYPE = 'application/problem+json; charset=utf-8';
-
 /** The body of the response that reports `problem`. */
 export function problemBody(problem: Problem, requestId: string): string {
   const { status, title } = problemKinds[problem.code];
   const { code, detail, members, jsonMembers } = problem;
-  return bodyOf({ status, title, code, detail, requestId, ...members }, jsonMembers);
+  return problemJson({ status, title, code, detail, requestId, ...members }, jsonMembers);
 }
 
 export function problemResponse(problem: Problem, requestId: string): HttpResponse {
@@ -65,7 +63,7 @@ export function statusResponse(status: number, detail: string, requestId: string
   return new HttpResponse(
     status,
     ['content-type', PROBLEM_CONTENT_TYPE],
-    bodyOf({ status, title, code, detail, requestId }),
+    problemJson({ status, title, code, detail, requestId }),
   );
 }
 
@@ -82,12 +80,3 @@ const codesOfStatus: Readonly<Partial<Record<number, ProblemCode>>> = {
   429: 'TOO_MANY_REQUESTS',
   500: 'INTERNAL',
 };
-
-function bodyOf(
-  { title, status, detail, code, requestId, ...members }: ProblemBody,
-  jsonMembers: Problem['jsonMembers'] = {},
-): string {
-  const type = `urn:raftdb:problem:${code.toLowerCase().replaceAll('_', '-')}`;
-  const verbatim = Object.entries(jsonMembers).map(([name, json]) => `,${JSON.stringify(name)}:${json}`);
-  return `${JSON.stringify({ type, title, status, detail, code, requestId, ...members }).slice(0, -1)}${verbatim.join('')}}\n`;
-}

@@ -1,9 +1,9 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
+import { PROBLEM_CONTENT_TYPE, problemKinds } from '../../api/problem-kinds.js';
 import { Problem } from '../../services/context/problem.js';
 import { pendingResponseOf } from '../connections/node-internals.js';
-import { PROBLEM_CONTENT_TYPE, problemBody } from '../responses/problem-response.js';
-import { problemKinds } from '../responses/problem.js';
+import { problemBody } from '../responses/problem-response.js';
 
 /** An error of Node's HTTP parser; `rawPacket` is the buffer that was read last. */
 export type ParserError = NodeJS.ErrnoException & { readonly rawPacket?: unknown };

@@ -30,10 +30,10 @@ describeWithBrowser('the explorer of a cluster that requires tokens', () => {
     await page.goto(`${cluster.node('node01').url}/docs`);
     const box = page.locator('[id^="operations-"][id$="-showOwnToken"]');
     await box.locator('.opblock-summary-control').click();
-    await box.getByRole('button', { name: 'Try it out' }).click();
     const status = box.locator('.live-responses-table .response .response-col_status');
     await box.getByRole('button', { name: 'Execute' }).click();
     await status.filter({ hasText: '401' }).waitFor();
+    expect(await box.locator('.highlight-code').first().textContent()).toContain('followed by the secret');
     await page.locator('.auth-wrapper').getByRole('button', { name: 'Authorize' }).click();
     await page.locator('.modal-ux input').fill(`root.${secret}`);
     await page.locator('.modal-ux').getByRole('button', { name: 'Apply credentials' }).click();

@@ -18,7 +18,6 @@ const complaints: string[] = [];
 async function tryOut(operation: string): Promise<Locator> {
   const box = page.locator(`[id^="operations-"][id$="-${operation}"]`);
   await box.locator('.opblock-summary').click();
-  await box.getByRole('button', { name: 'Try it out' }).click();
   return box;
 }
 
@@ -38,6 +37,11 @@ async function execute(box: Locator): Promise<{ status: string; body: string }> 
 
 function parameter(box: Locator, name: string): Locator {
   return box.locator(`tr[data-param-name="${name}"]`).locator('input, select');
+}
+
+async function shownParameters(box: Locator): Promise<(string | null)[]> {
+  const rows = await box.locator('tr[data-param-name]').all();
+  return Promise.all(rows.map((row) => row.getAttribute('data-param-name')));
 }
 
 async function renewLeases(): Promise<void> {
@@ -94,6 +98,38 @@ describeWithBrowser('the explorer of a follower', () => {
     expect(tags).toEqual(['keys', 'locks', 'leases', 'schemas', 'discovery', 'cluster', 'tokens', 'health']);
   });
 
+  it.each([
+    ['writeKeys', []],
+    ['putKey', ['path']],
+    ['readKey', ['path']],
+    ['listKeys', ['prefix']],
+  ])('shows %s with its main fields on the screen of a laptop', async (operation, fields) => {
+    const box = await tryOut(operation);
+    const button = await box.getByRole('button', { name: 'Execute' }).boundingBox();
+    expect(await shownParameters(box)).toEqual(fields);
+    expect(Number(button?.y) + Number(button?.height) - Number((await box.boundingBox())?.y)).toBeLessThan(720);
+    await box.locator('.opblock-summary').click();
+  });
+
+  it('unfolds the rest on request, and never hides a value that it sends', async () => {
+    const box = await tryOut('deleteKey');
+    await box.getByRole('button', { name: 'Show optional parameters' }).click();
+    await parameter(box, 'If-Match').fill('"9"');
+    await box.getByRole('button', { name: 'Hide optional parameters' }).click();
+    expect(await send(box)).toBe('412');
+    expect(await shownParameters(box)).toEqual(['path', 'If-Match']);
+    const documented = box.locator('tr[data-code="412"]');
+    expect(await documented.isVisible()).toBe(false);
+    await box.getByRole('button', { name: 'Show documented responses' }).click();
+    expect(await documented.innerText()).toContain('CONDITION_FAILED');
+  });
+
+  it('polls a watch whose wait was cleared, because it cannot show a stream', async () => {
+    const box = await tryOut('watch');
+    await parameter(box, 'wait').fill('');
+    expect(await execute(box)).toMatchObject({ status: '200', body: expect.stringContaining('"synced"') });
+  });
+
   it('writes a key, reads it back and shows the answers', async () => {
     const writing = await tryOut('writeKeys');
     await writing.locator('textarea').fill('{"foo": "bar", "app/db/url": {"port": 5432}}');
@@ -101,6 +137,7 @@ describeWithBrowser('the explorer of a follower', () => {
 
     const reading = await tryOut('readKey');
     await parameter(reading, 'path').fill('app/db/url');
+    await reading.getByRole('button', { name: 'Show optional parameters' }).click();
     await parameter(reading, 'level').selectOption('consistent');
     expect(await execute(reading)).toMatchObject({ status: '200', body: expect.stringContaining('5432') });
     expect(await reading.locator('.live-responses-table').textContent()).toContain(`raftdb-served-by: ${follower.id}`);
@@ -183,7 +220,7 @@ describeWithBrowser('the explorer of a follower', () => {
     const elsewhere = asked.filter((url) => !url.startsWith(`${follower.url}/`) && !url.startsWith('data:'));
     expect(elsewhere).toEqual([]);
     expect(asked.length).toBeGreaterThan(4);
-    // What the browser says of the 400 above.
-    expect(complaints.filter((text) => !text.includes('400 (Bad Request)'))).toEqual([]);
+    // What the browser says of the errors above.
+    expect(complaints.filter((text) => !/400 \(Bad Request\)|412 \(Precondition Failed\)/.test(text))).toEqual([]);
   });
 });

@@ -58,3 +58,51 @@ test('a generated client compiles in strict mode, writes, lists, locks, runs a t
     refusals: ['LOCKED', 'me', 400],
   });
 });
+
+const values = ['text', '1.10', '[7]', '', 1.5, 0, true, false, null, [7], [], { a: { b: [null] } }, 'grüß "😀"\n'];
+
+test.each([
+  ['orval', ['node_modules/orval/dist/bin/orval.mjs']],
+  [
+    'hey-api',
+    ['node_modules/@hey-api/openapi-ts/bin/run.js', '-i', './openapi.json', '-o', 'hey-api', '--no-log-file'],
+  ],
+])(
+  'the client of %s stores every JSON type, and reports a missing key and a failed condition',
+  async (name, generate) => {
+    const { url } = cluster.node('node01');
+    const output = { target: 'orval.ts', client: 'fetch', baseUrl: url, urlEncodeParameters: true };
+    await writeFile(
+      join(folder, 'orval.config.mjs'),
+      `export default ${JSON.stringify({ raftdb: { input: 'openapi.json', output } })}`,
+    );
+    await runNode(...generate);
+    await copyFile(new URL(`./${name}-program.ts.txt`, import.meta.url), join(folder, `${name}-program.ts`));
+    await runNode(
+      'node_modules/typescript/bin/tsc',
+      '--noEmit',
+      '--strict',
+      '--skipLibCheck',
+      '--module',
+      'preserve',
+      `${name}-program.ts`,
+    );
+    const script = `import { run } from './${name}-program.ts'; console.log(JSON.stringify(await run(...JSON.parse(process.argv[1]))));`;
+    const key = `${name}/a b/?#%`;
+    const result = await runNode(
+      '--import=tsx',
+      '--input-type=module',
+      '-e',
+      script,
+      JSON.stringify([key, values, url]),
+    );
+    expect(JSON.parse(result)).toEqual({
+      stored: values,
+      keys: [key],
+      heads: [200, 404],
+      missing: 'KEY_NOT_FOUND',
+      failed: 'CONDITION_FAILED',
+      events: ['change', 'synced'],
+    });
+  },
+);

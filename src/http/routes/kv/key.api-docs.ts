@@ -21,16 +21,7 @@ import {
 import type { ProblemCode } from '../../index.js';
 import { deletedSchema, writtenSchema } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
-import {
-  keepTtlDescription,
-  listSchema,
-  rawBytesSchema,
-  rawStringSchema,
-  readExamples,
-  readSchema,
-  valueSchema,
-  writeKeysSchema,
-} from './key.dto.js';
+import { keepTtlDescription, listSchema, readExamples, readSchema, valueSchema, writeKeysSchema } from './key.dto.js';
 import { BINARY_TYPE } from './raw-values.js';
 
 const readProblems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'];
@@ -67,6 +58,12 @@ const valueHeaders = {
   ...headersOf({ 'Raftdb-Encoding': '`base64` if the value is bytes, and the response has the default form.' }),
 };
 const tagged = { ...requestIdHeader, ...etag };
+
+/**
+ * The further types of a read with `raw`. OpenAPI selects a type by a header and not by a parameter, so under `content` they would make
+ * generated clients treat every value as a file.
+ */
+const rawTypes = { 'x-raw-types': ['text/plain', BINARY_TYPE] };
 
 /** `POST /key`. */
 export function ApiWriteKeys(): MethodDecorator {
@@ -141,7 +138,8 @@ export function ApiReadKey(): MethodDecorator {
       status: 200,
       description: 'The key.',
       headers: valueHeaders,
-      content: { 'application/json': { schema: schemaRef(readSchema), examples: readExamples }, ...rawContent() },
+      content: { 'application/json': { schema: schemaRef(readSchema), examples: readExamples } },
+      ...rawTypes,
     }),
     ApiReadOneKey(),
   );
@@ -162,11 +160,9 @@ export function ApiPutKey(): MethodDecorator {
     ApiOperation({
       summary: 'Write a key',
       description: 'The body is the value itself: JSON under any content type, or with `raw` any text or file.',
-      requestBody: {
-        required: true,
-        content: { 'application/json': { schema: schemaRef(valueSchema) }, ...rawContent() },
-      },
     }),
+    // With a further type for `raw`, generated clients would not encode the body.
+    ApiBody({ required: true, schema: schemaRef(valueSchema) }),
     ApiOption('raw', `Stores the body as it is: UTF-8 as a string, and anything else or \`${BINARY_TYPE}\` as bytes.`),
     ApiJsonResponse('Written.', writtenSchema, tagged),
     ApiLifetime(),
@@ -182,10 +178,6 @@ export function ApiDeleteKey(): MethodDecorator {
     ApiJsonResponse('Deleted.', deletedSchema),
     ApiWriteOneKey([]),
   );
-}
-
-function rawContent(): Record<string, { readonly schema: ReturnType<typeof schemaRef> }> {
-  return { 'text/plain': { schema: schemaRef(rawStringSchema) }, [BINARY_TYPE]: { schema: schemaRef(rawBytesSchema) } };
 }
 
 function ApiReadOneKey(): MethodDecorator {

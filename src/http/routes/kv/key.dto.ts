@@ -110,14 +110,6 @@ export const readSchema = z
     description: '`KeyValue` by default, `KeyDetails` with `meta` or `history`, and the bare value with `raw`.',
   });
 
-export const rawStringSchema = z
-  .string()
-  .meta({ id: 'RawString', description: 'With `raw`: a string value without its quotes.', examples: ['bar'] });
-
-export const rawBytesSchema = z
-  .string()
-  .meta({ id: 'RawBytes', description: 'With `raw`: a bytes value.', format: 'binary' });
-
 const deletion = { revision: 43, type: 'delete', reason: 'expired', time: '2026-05-04T12:30:00.000Z', token: null };
 
 export const readExamples = {

@@ -28,9 +28,9 @@ const description = `Delivers every change to the watched keys in revision order
 | \`holder\` | With \`lock\`: the current holder, or null. |
 | \`end\` | The node is closing the stream for the given reason. Reconnect. |
 
-Beyond a per-client limit the response is 429, or an \`end\` event with \`Accept: text/event-stream\`.
+A stream consists of server-sent events, or with \`Accept: application/x-ndjson\` of one JSON object per line. Append \`; heartbeat=true\` to either type for an empty line each second. Beyond a per-client limit the response is 429, or an \`end\` event with \`Accept: text/event-stream\`.
 
-To resume on any node, pass the last event \`id\` as \`since\` or \`Last-Event-ID\`. The explorer cannot display a stream, so keep \`wait\` set there.`;
+To resume on any node, pass the last event \`id\` as \`since\` or \`Last-Event-ID\`. The explorer cannot display a stream, so it always sends \`wait\`.`;
 
 /** `GET /watch`. */
 export function ApiWatch(): MethodDecorator {
@@ -53,10 +53,6 @@ export function ApiWatch(): MethodDecorator {
       duration,
     ),
     ApiOptionalHeader('Last-Event-ID', 'Resumes after the event with this ID. Overrides `since` and `initial`.'),
-    ApiOptionalHeader(
-      'Accept',
-      '`application/x-ndjson` streams one JSON object per line. Default: server-sent events. Append `; heartbeat=true` to either type for an empty line each second.',
-    ),
     ApiReadLevel(),
     ApiResponse({
       status: 200,

@@ -3,11 +3,12 @@ import type { LightMyRequestResponse } from 'fastify';
 
 interface Media {
   readonly schema: { readonly $ref: string };
-  readonly examples?: object;
 }
 
 interface Body {
+  readonly description?: string;
   readonly content?: Readonly<Record<string, Media>>;
+  readonly 'x-raw-types'?: readonly string[];
 }
 
 interface Operation {
@@ -46,10 +47,9 @@ export class Contract {
       : this.check(media.schema.$ref, Buffer.isBuffer(body) ? '' : body);
   }
 
-  checkResponse(route: string, response: Response): string[] {
+  checkResponse(route: string, response: Response, url = ''): string[] {
     const { statusCode, headers, body } = response;
-    const { responses } = this.operation(route);
-    const documented = responses[statusCode] ?? responses[`${Math.floor(statusCode / 100)}XX`];
+    const documented = responseFor(this.operation(route), statusCode);
     if (documented === undefined) {
       return [`undocumented status ${statusCode}: ${body}`];
     }
@@ -59,10 +59,13 @@ export class Contract {
     const type = String(headers['content-type']).replace(/;.*/, '');
     const media = documented.content?.[type];
     if (media === undefined) {
-      return [`undocumented content type ${type} for ${statusCode}`];
+      return isRaw(documented, type, url) ? [] : [`undocumented content type ${type} for ${statusCode}`];
     }
     const value: unknown = /[/+]json$/.test(type) ? JSON.parse(body) : body;
-    return [...this.check(media.schema.$ref, value), ...(statusCode >= 400 ? checkCode(media, value) : [])];
+    return [
+      ...this.check(media.schema.$ref, value),
+      ...(statusCode >= 400 ? checkCode(documented, statusCode, value) : []),
+    ];
   }
 
   private operation(route: string): Operation {
@@ -80,7 +83,21 @@ function closeObjects(_name: string, part: { readonly properties?: object } | nu
   return Object.keys(part?.properties ?? {}).length > 0 ? { ...part, additionalProperties: false } : part;
 }
 
-function checkCode({ examples = {} }: Media, problem: unknown): string[] {
+/** The response `default` counts only for the statuses that it names. */
+function responseFor({ responses }: Operation, status: number): Body | undefined {
+  return (
+    responses[status] ??
+    (responses.default?.description?.includes(`${status} \``) === true ? responses.default : undefined)
+  );
+}
+
+function isRaw(body: Body, type: string, url: string): boolean {
+  return url.includes('raw=true') && body['x-raw-types']?.includes(type) === true;
+}
+
+function checkCode({ description = '' }: Body, status: number, problem: unknown): string[] {
   const { code } = problem as { readonly code: string };
-  return code in examples ? [] : [`undocumented code ${code}`];
+  return [`\`${code}\`:`, `${status} \`${code}\``].some((text) => description.includes(text))
+    ? []
+    : [`undocumented code ${code}`];
 }

@@ -46,7 +46,7 @@ async function send(line: string, { body, headers }: Options = {}): Promise<Ligh
   const response = await (Buffer.isBuffer(body)
     ? node.http.app.inject({ method: 'POST', url, headers: all, payload: body })
     : node.send(method, url, all, body));
-  expect([line, contract.checkResponse(route, response)]).toEqual([line, []]);
+  expect([line, contract.checkResponse(route, response, url)]).toEqual([line, []]);
   if (response.statusCode < 300) {
     succeeded.add(route);
     expect(body === undefined ? [] : contract.checkRequest(route, body)).toEqual([]);
@@ -257,6 +257,9 @@ test.each([
   [200, 'text/plain', { revision: 1 }],
   [201, 'application/json', { revision: 1 }],
   [409, 'application/problem+json', { type: '', title: '', status: 409, detail: '', code: 'LOCKED', requestId: '' }],
+  [410, 'application/problem+json', { type: '', title: '', status: 410, detail: '', code: 'INTERNAL', requestId: '' }],
+  [401, 'application/problem+json', { type: '', title: '', status: 401, detail: '', code: 'INTERNAL', requestId: '' }],
+  [401, 'application/problem+json', { type: '', title: '', status: 401, detail: '', code: 'LOCKED', requestId: '' }],
 ])('the check rejects %i %s %j', (statusCode, type, body) => {
   const response = { statusCode, headers: { 'content-type': type }, body: JSON.stringify(body) };
   expect(contract.checkResponse('POST /key', response)).toHaveLength(1);

@@ -180,13 +180,23 @@ describe('every operation', () => {
   });
 
   test('answers errors as problems, with the request id', () => {
-    for (const { operation } of operations()) {
+    for (const { route, operation } of operations()) {
       for (const [status, response] of Object.entries(operation.responses)) {
         expect(response.headers).toHaveProperty('X-Request-Id');
-        const isError = /^[45]/.test(status);
-        expect(Object.keys(response.content ?? {}).includes('application/problem+json')).toBe(isError);
+        const hasProblem = /^[45]|default/.test(status) && !route.startsWith('HEAD');
+        expect(Object.keys(response.content ?? {}).includes('application/problem+json')).toBe(hasProblem);
       }
     }
+  });
+
+  test('takes one type of body, so that generated clients encode it', () => {
+    const types = operations().map(({ operation }) => Object.keys(operation.requestBody?.content ?? {}).join());
+    expect(new Set(types)).toEqual(new Set(['', 'application/json', 'application/octet-stream']));
+  });
+
+  test('has no header parameter that the specification tells tools to ignore', () => {
+    const names = operations().flatMap(({ operation }) => operation.parameters.map(({ name }) => name));
+    expect(names.filter((name) => /^(accept|content-type|authorization)$/i.test(name))).toEqual([]);
   });
 
   test('documents the parameters that it takes', async () => {
@@ -199,6 +209,13 @@ describe('every operation', () => {
       expect(taken?.sort()).toEqual(documented.length === 0 ? ['no parameters'] : documented.sort());
     }
   });
+});
+
+test('the errors that a caller handles are listed, and the general ones share a response', () => {
+  const statusesOf = (method: string) =>
+    Object.keys(document.paths['/key/{path}']?.[method]?.responses ?? {}).join(' ');
+  expect(statusesOf('put')).toBe('200 307 400 404 409 412 413 422 503 504 507 default');
+  expect(statusesOf('get')).toBe('200 304 307 400 404 410 412 503 504 default');
 });
 
 test('every reference leads to a component', () => {
