@@ -644,7 +644,8 @@ export class RaftdbClient extends Reader {
     await this.requester.lifecycle.close();
   }
 
-  private get parts(): ClientParts {
+  /** @internal */
+  get parts(): ClientParts {
     return { store: this, requester: this.requester, keyNames: this.keyNames };
   }
 

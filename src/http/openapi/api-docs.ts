@@ -1,9 +1,9 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
+import { TIMEOUT_MS_MAX } from '../../lib/duration.js';
 import { QueryParameter } from '../requests/query-parameter.decorator.js';
 import type { ParameterSchema } from '../requests/query-parameter.decorator.js';
-import { TIMEOUT_MS_MAX } from '../requests/query-parameters.js';
 import { schemaRef } from './named-schemas.js';
 
 export type ResponseHeaders = Record<string, { description: string; schema: { type: 'string' | 'integer' } }>;

@@ -5,6 +5,7 @@ import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { expiryHeader, logTimeHeader, logTimeText } from '../../api/expiry.js';
 import type { LogTime } from '../../api/expiry.js';
+import { parseWaitMs } from '../../lib/duration.js';
 import type { Credentials } from '../../services/auth/credentials.js';
 import { Deadline, queueMsMax } from '../../services/context/request-context.js';
 import type { RequestContext, Caller, Client } from '../../services/context/request-context.js';
@@ -12,7 +13,6 @@ import { parseExpiry } from '../../services/context/expiry.js';
 import type { Expiry } from '../../services/context/expiry.js';
 import type { Timeline } from '../../services/context/timeline.js';
 import { queryParserOf } from './query-parameter.decorator.js';
-import { parseWaitMs } from './query-parameters.js';
 import type { QueryParameters } from './query-parameters.js';
 
 declare module 'fastify' {

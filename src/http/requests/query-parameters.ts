@@ -1,9 +1,6 @@
 import type { ProblemCode } from '../../api/problems.js';
-import { durationMs } from '../../lib/duration.js';
+import { parseWaitMs, TIMEOUT_MS_MAX } from '../../lib/duration.js';
 import { Problem } from '../../services/context/problem.js';
-
-/** Longest time that a request may ask to wait, in milliseconds. */
-export const TIMEOUT_MS_MAX = 600_000;
 
 /** A text without these needs no decoding. */
 const ESCAPED = /[%+]/;
@@ -139,12 +136,6 @@ export class QueryParameters {
   canonical(): readonly (readonly [name: string, value: string])[] {
     return [...this.values].filter(([name]) => !HANDLING.includes(name)).sort(([a], [b]) => (a < b ? -1 : 1));
   }
-}
-
-/** See {@link QueryParameters.durationMs}. Null if the text is not a valid time to wait. */
-export function parseWaitMs(text: string): number | null {
-  const value = /^\d+$/.test(text) ? Number(text) : durationMs(text);
-  return value === null || value < 1 || value > TIMEOUT_MS_MAX ? null : value;
 }
 
 const none = QueryParameters.empty;

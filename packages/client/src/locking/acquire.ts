@@ -7,7 +7,7 @@ import type { Requester } from '../requests/requester.js';
 import { isFromNode, isInterruption, limitOf } from '../requests/verdict.js';
 import type { Runtime } from '../runtime.js';
 import { jsonOf } from '../values/checked-json.js';
-import { LockRequest } from './lock-request.js';
+import { lockPath, LockRequest } from './lock-request.js';
 import type { Grant } from './lock-request.js';
 
 export interface HolderOptions {
@@ -46,14 +46,14 @@ export interface Candidate extends Omit<LockOptions, 'signal'> {
 }
 
 /** Longest wait of one request: proxies cut longer ones. */
-const waitPieceMs = 20_000;
+export const waitPieceMs = 20_000;
 
 /** Asks until the lock is there. The request keeps its turn by its idempotency key. */
 export async function acquire(requester: Requester, candidate: Candidate): Promise<Grant> {
   const { name, scope, ttl = '30s', value = null, waitMs = Infinity } = candidate;
   scope.throwIfAborted();
   const body = `{"ttl":${JSON.stringify(ttl)},"value":${jsonOf(value, requester.format)}}`;
-  const request = new LockRequest(requester, name, body);
+  const request = new LockRequest(requester, { path: lockPath(name), body });
   const endMs = scope.runtime.nowMs() + waitMs;
   const initialOutage = candidate.isKnown === true ? null : new InitialOutage(scope.runtime);
   const wait = async (): Promise<Grant> => {

@@ -17,6 +17,15 @@ export interface Grant extends Lock {
   readonly headers: Call['headers'];
 }
 
+/** What all attempts of a lock request have in common. */
+export interface LockCall extends Pick<
+  Call,
+  'path' | 'body' | 'headers' | 'idempotencyKey' | 'usesNodeRetention' | 'timeoutMs' | 'onResponse'
+> {
+  /** The parameters besides `wait`, percent-encoded. The path has none. */
+  readonly query?: string;
+}
+
 /** The attempts of one caller to acquire a lock. Their idempotency key makes them one request to the store (ADR 24). */
 export class LockRequest {
   private idempotencyKey: string;
@@ -27,10 +36,9 @@ export class LockRequest {
 
   constructor(
     private readonly requester: Requester,
-    private readonly name: string,
-    private readonly body: string,
+    private readonly call: LockCall,
   ) {
-    this.idempotencyKey = requester.newIdempotencyKey();
+    this.idempotencyKey = call.idempotencyKey ?? requester.newIdempotencyKey();
   }
 
   /** Asks for the lock, and waits at most `waitMs` for it. @throws RaftdbError; the reason of the signal. */
@@ -65,10 +73,10 @@ export class LockRequest {
   }
 
   private async send(waitMs: number, { signal, headers }: Pick<Call, 'signal' | 'headers'>): Promise<Grant> {
-    const { body, idempotencyKey } = this;
+    const { idempotencyKey } = this;
     const { runtime } = this.requester.lifecycle;
     const endMs = runtime.nowMs() + waitMs;
-    const path = lockPath(this.name) + queryOf(waitMs === 0 ? {} : { wait: `${waitMs}ms` });
+    const query = [waitMs > 0 && `wait=${waitMs}ms`, this.call.query].filter(Boolean).join('&');
     let isRetry = false;
     // A retry continues the same wait.
     const leftMs = (): number => (isRetry ? Math.max(1, Math.round(endMs - runtime.nowMs())) : waitMs);
@@ -90,16 +98,16 @@ export class LockRequest {
           };
     const kind = waitMs === 0 ? 'lock' : 'lockWait';
     const call: Call = {
+      ...this.call,
       kind,
       method: 'POST',
-      path,
-      body,
+      path: query === '' ? this.call.path : `${this.call.path}?${query}`,
       idempotencyKey,
       waitMs,
       onFailure,
       prepare,
       signal,
-      headers,
+      headers: headers === undefined ? this.call.headers : { ...this.call.headers, ...headers },
     };
     const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>(call);
     const { name, fence, lease, ttlMs, waitedMs } = lock;
@@ -111,7 +119,7 @@ export class LockRequest {
 
   /** Whether the lock is free, or has a new holder that may be this request. Holders change all the time, so that counts only after a failure. */
   private async isResponseDue(signal: Call['signal'], isLikelyLost: boolean): Promise<boolean> {
-    const call = { kind: 'holderCheck', method: 'GET', path: lockPath(this.name), signal } as const;
+    const call = { kind: 'holderCheck', method: 'GET', path: this.call.path, signal } as const;
     try {
       const { fence } = (await this.requester.timed<Holder>(call)).body;
       return isLikelyLost && fence !== this.otherFence;

@@ -1,6 +1,7 @@
 import type { BatchResult } from '../../../../src/api/batches.js';
 import type { RaftdbError } from '../errors.js';
 import type { Signal } from '../lifetime/signals.js';
+import type { HttpAnswer } from '../transport/transport.js';
 import { utf8Length } from '../values/bytes.js';
 import { rulesOf } from './kinds.js';
 import type { Kind } from './kinds.js';
@@ -47,12 +48,14 @@ interface Placement {
   readonly startedMs?: number | undefined;
 }
 
-/** How a batch or a lock request follows its attempts. */
+/** How a batch, a lock request or a forwarded request follows its attempts. */
 interface Hooks {
   /** Completes the call immediately before each attempt. */
   readonly prepare?: (call: Call) => Call;
   /** Called for each attempt that fails or stalls, also one that the signal aborted. */
   readonly onFailure?: (error: RaftdbError) => void;
+  /** Called at the end of each attempt, with its response if one has begun, and with the time at which it was sent. */
+  readonly onResponse?: (response: HttpAnswer | undefined, error: RaftdbError | null, sentMs: number) => void;
   /** Called with each time that is left out of `timeoutMs`. */
   readonly onExtended?: (ms: number) => void;
   /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */

@@ -76,6 +76,8 @@ const table = {
   watch: { lane: 'streams', ifLost: 'race', isUrgent: true },
   /** A `request()` that waits at the node, so its silence is expected. */
   longPoll: { lane: 'streams', ifLost: 'wait' },
+  /** A long poll that can be repeated without missing a change, because it has a cursor. */
+  resumablePoll: { lane: 'streams', ifLost: 'replace' },
   download: { lane: 'streams', ifLost: 'race' },
   /** A restore. A copy would discard what the node has staged, so `Upload` supervises it instead. */
   upload: { lane: 'streams', ifLost: 'wait' },

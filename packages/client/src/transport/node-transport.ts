@@ -147,6 +147,8 @@ function onConnected(request: ClientRequest, listener: () => void): void {
 }
 
 class NodeAnswer implements HttpAnswer {
+  received: Buffer | undefined;
+
   constructor(
     private readonly response: IncomingMessage,
     private readonly timer: ResponseTimer,
@@ -177,7 +179,8 @@ class NodeAnswer implements HttpAnswer {
       });
       response.on('end', () => {
         timer.stop();
-        resolve(((pieces.length === 1 ? pieces[0] : undefined) ?? Buffer.concat(pieces)).toString());
+        this.received = (pieces.length === 1 ? pieces[0] : undefined) ?? Buffer.concat(pieces);
+        resolve(this.received.toString());
       });
       response.on('error', (error) => {
         timer.stop();

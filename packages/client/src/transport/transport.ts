@@ -31,6 +31,8 @@ export interface HttpAnswer {
   header(name: string): string | null;
   /** The whole body. */
   text(): Promise<string>;
+  /** What {@link text} has read, before decoding. Only the transport for Node.js has it. @internal */
+  readonly received?: Uint8Array;
   /**
    * The lines of the body as they arrive. Leaving the loop aborts the request.
    *

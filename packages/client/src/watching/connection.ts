@@ -10,7 +10,7 @@ import { isInterruption, isWrongSite } from '../requests/verdict.js';
 import { parseWithBytes } from '../values/wire-form.js';
 
 /** For nodes before 0.6.0, which have no heartbeats and send something only every 15 seconds. */
-const silenceMsMax = 40_000;
+export const silenceMsMax = 40_000;
 
 const headers = { accept: `application/x-ndjson; ${heartbeatParameter}` };
 

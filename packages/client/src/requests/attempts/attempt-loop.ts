@@ -98,6 +98,7 @@ export class AttemptLoop {
 
   private note(result: Result): void {
     this.context.onResult(this.call, result);
+    this.call.onResponse?.(result.response, 'error' in result ? result.error : null, result.attempt.sentMs);
     if ('error' in result) {
       this.call.onFailure?.(result.error);
     }
@@ -113,7 +114,7 @@ export class AttemptLoop {
     if (onAttempt === undefined || rulesOf(call).isUnreported === true || call.signal?.aborted === true) {
       return;
     }
-    const [status, code] = 'error' in result ? [result.status, result.error.code] : [result.response.status, null];
+    const [status, code] = [result.response?.status ?? null, 'error' in result ? result.error.code : null];
     const request = { method: call.method, route: routeOf(call.path), endpoint: endpoint.origin, attempt: number };
     onAttempt({ ...request, status, code, ms: runtime.nowMs() - sentMs });
   }

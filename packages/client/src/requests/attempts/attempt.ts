@@ -34,8 +34,8 @@ export interface Success {
 
 export interface Failed extends Verdict {
   readonly attempt: Attempt;
-  /** Null if no response has begun. */
-  readonly status: number | null;
+  /** Undefined if none has begun. */
+  readonly response: HttpAnswer | undefined;
   /** The attempt cannot have taken effect before this time. */
   readonly effectiveFromMs: number;
   /** For how long an upload had signs of life from its node; 0 for other calls. */

@@ -1,4 +1,4 @@
-import { expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../../src/api/expiry.js';
+import { expiryHeader, expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../../src/api/expiry.js';
 import type { LogTime } from '../../../../../src/api/expiry.js';
 import { retentionMarginMs } from '../../../../../src/api/retries.js';
 import type { Call } from '../call.js';
@@ -54,8 +54,8 @@ export class LogClock {
  * Safety rests on one rule: once an attempt may have taken effect, all later ones have the same expiry.
  */
 export class Expiry {
-  isFixed = false;
-  private text = unknownExpiry;
+  isFixed: boolean;
+  private text: string;
   /** From the rejection of the previous attempt. It counts however long that attempt took. */
   private offered: Sample | null = null;
   private readonly clock: LogClock | null;
@@ -65,6 +65,10 @@ export class Expiry {
     clock: LogClock,
     private readonly deadline: Deadline,
   ) {
+    // A forwarded request may bring its own.
+    const given = call.headers?.[expiryHeader];
+    this.isFixed = given !== undefined;
+    this.text = given ?? unknownExpiry;
     this.clock = rulesOf(call).needsFreshExpiry === true ? null : clock;
   }
 

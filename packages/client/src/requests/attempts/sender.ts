@@ -99,7 +99,8 @@ export class Sender {
 
 function resultOf(attempt: Attempt, response: HttpAnswer, text: string, json: JsonFormat): Success | Failure {
   const { status } = response;
-  if (status >= 300) {
+  const isUnchanged = status === 304 && attempt.call.headers?.['if-none-match'] !== undefined;
+  if (status >= 300 && !isUnchanged) {
     return { kind: 'status', status, retryAfter: response.header('retry-after'), text, json };
   }
   try {
@@ -117,5 +118,5 @@ export function failedOf(attempt: Attempt, failure: Failure, response?: HttpAnsw
   const effectiveFromMs = upload?.completedMs ?? attempt.sentMs;
   const canTakeEffect = isWrite(attempt.call) && effectiveFromMs !== Infinity;
   const verdict = verdictOf(failure, { origin: attempt.endpoint.origin, canTakeEffect });
-  return { ...verdict, attempt, status: response?.status ?? null, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
+  return { ...verdict, attempt, response, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
 }

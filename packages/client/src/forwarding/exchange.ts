@@ -1,0 +1,158 @@
+import { expiryHeader, logTimeHeader } from '../../../../src/api/expiry.js';
+import { retentionMarginMs } from '../../../../src/api/retries.js';
+import { assert } from '../../../../src/lib/assert.js';
+import { durationMs } from '../../../../src/lib/duration.js';
+import { RaftdbError } from '../errors.js';
+import { clusterIdHeader } from '../requests/call.js';
+import type { Call, Method } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
+import { isFromNode } from '../requests/verdict.js';
+import type { HttpAnswer } from '../transport/transport.js';
+import { Target } from './target.js';
+
+type Headers = Readonly<Record<string, string>>;
+
+/** A request of the HTTP API, as another program has sent it. */
+export interface ForwardedRequest {
+  readonly method: Method;
+  /** Path and query. */
+  readonly target: string;
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, unknown>>;
+  readonly body: Uint8Array;
+  /** Must abort when the caller has disconnected, or has got its response. */
+  readonly signal: AbortSignal;
+}
+
+export interface ForwardedResponse {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly body: Uint8Array | AsyncIterable<Uint8Array>;
+}
+
+/** `Accept` is not among them, because it selects only the form of a watch. */
+const requestHeaders = [
+  ...['content-type', 'content-encoding', 'if-match', 'if-none-match', 'last-event-id'],
+  ...['idempotency-age', 'idempotency-retention', expiryHeader, clusterIdHeader, 'raftdb-last-attempt'],
+  ...['x-request-id', 'traceparent', 'tracestate'],
+];
+
+const responseHeaders = [
+  ...['content-type', 'content-length', 'etag', 'cache-control', 'retry-after', 'www-authenticate', 'x-request-id'],
+  ...['content-security-policy', 'x-content-type-options', 'x-accel-buffering', clusterIdHeader],
+  ...['consistency', 'revision', 'served-by', 'last-contact-ms', 'known-leader', 'encoding'].map(
+    (name) => `raftdb-${name}`,
+  ),
+];
+
+/** The default `timeout` of a node. An attempt with a longer one would pass for lost. */
+const attemptTimeoutMsMax = 5000;
+
+/** A call lasts this much longer than its `timeout`, so that the node's own refusal can arrive. */
+const refusalMs = 1000;
+
+/** One forwarded request: what its calls have in common, and the responses that they have got. */
+export class Exchange {
+  readonly target: Target;
+  readonly call: Omit<Call, 'kind'> & { readonly headers: Headers; readonly signal: AbortSignal };
+  /** When the attempt was sent that succeeded last, by `Runtime.nowMs()`. */
+  sentMs = 0;
+  private success: HttpAnswer | undefined;
+  private readonly refusals = new WeakMap<RaftdbError, HttpAnswer>();
+
+  constructor(
+    readonly requester: Requester,
+    readonly request: ForwardedRequest,
+  ) {
+    const { method, body, signal } = request;
+    const given = Target.parse(request.target);
+    const askedMs = given.durationMs('timeout');
+    const timeoutMs = askedMs === null ? requester.timeoutMs : askedMs + refusalMs;
+    const limited = (askedMs ?? 0) > attemptTimeoutMsMax ? given.without('timeout') : given;
+    // The caller could not follow a redirect, since it has neither the token nor the certificates.
+    this.target = limited.isSet('redirect') ? limited.without('redirect') : limited;
+    const headers = pick(requestHeaders, (name) => request.headers[name]);
+    const ownKey = request.headers['idempotency-key'] as string | undefined;
+    const retention = headers['idempotency-retention'];
+    // The caller does not count the retries that are made on its behalf.
+    if ((durationMs(retention ?? '') ?? Infinity) < timeoutMs + retentionMarginMs) {
+      delete headers['idempotency-retention'];
+    }
+    this.call = {
+      method,
+      path: this.target.text,
+      body: body.length === 0 ? undefined : body,
+      headers,
+      signal,
+      timeoutMs,
+      idempotencyKey: ownKey,
+      usesNodeRetention: retention === undefined && (ownKey !== undefined || this.hasOwnExpiry),
+      onResponse: this.record.bind(this),
+    };
+  }
+
+  get hasOwnExpiry(): boolean {
+    return this.request.headers[expiryHeader] !== undefined;
+  }
+
+  /** Performs a call, and returns its whole response. */
+  async send(call: Pick<Call, 'kind'> & Partial<Call>): Promise<ForwardedResponse> {
+    await this.requester.text({ ...this.call, ...call });
+    return this.lastSuccess();
+  }
+
+  /** @param edit - Changes the text of the body. */
+  lastSuccess(edit?: (text: string) => string): ForwardedResponse {
+    assert(this.success !== undefined, 'a call has succeeded');
+    return this.responseOf(this.success, edit);
+  }
+
+  /** The response of a node that an error stands for; null if the error is the client's own. */
+  refusalOf(error: unknown): ForwardedResponse | null {
+    if (!(error instanceof RaftdbError)) {
+      return null;
+    }
+    const refusal = this.refusals.get(error);
+    if (refusal !== undefined) {
+      return this.responseOf(refusal);
+    }
+    // The client wraps a refusal if another attempt is still uncertain. That of a lock or lease tells the caller what to do all the same.
+    const { cause, code } = error;
+    const wrapped = cause instanceof RaftdbError && cause.code === code ? this.refusals.get(cause) : undefined;
+    return wrapped !== undefined && /^\/(?:lock|lease)\//.test(this.target.path)
+      ? this.responseOf(wrapped, (text) => text.replace(/\}\s*$/, ',"mayHaveHappened":true}\n'))
+      : null;
+  }
+
+  headersOf(response: HttpAnswer): Headers {
+    const names = this.hasOwnExpiry ? [...responseHeaders, logTimeHeader] : responseHeaders;
+    return pick(names, (name) => response.header(name));
+  }
+
+  private record(response: HttpAnswer | undefined, error: RaftdbError | null, sentMs: number): void {
+    if (error === null) {
+      this.success = response;
+      this.sentMs = sentMs;
+    } else if (response !== undefined && isFromNode(error)) {
+      this.refusals.set(error, response);
+    }
+  }
+
+  private responseOf(response: HttpAnswer, edit?: (text: string) => string): ForwardedResponse {
+    const { status, received } = response;
+    assert(received !== undefined, 'the transport keeps the bytes of a response');
+    const body = edit === undefined ? received : new TextEncoder().encode(edit(new TextDecoder().decode(received)));
+    return { status, headers: this.headersOf(response), body };
+  }
+}
+
+function pick(names: readonly string[], valueOf: (name: string) => unknown): Record<string, string> {
+  const picked: Record<string, string> = {};
+  for (const name of names) {
+    const value = valueOf(name);
+    if (typeof value === 'string') {
+      picked[name] = value;
+    }
+  }
+  return picked;
+}

@@ -1,0 +1,55 @@
+import { hasCode } from '../errors.js';
+import type { Signal } from '../lifetime/signals.js';
+import { waitPieceMs } from '../locking/acquire.js';
+import { LockRequest, releaseLock } from '../locking/lock-request.js';
+import type { Grant } from '../locking/lock-request.js';
+import type { Exchange, ForwardedResponse } from './exchange.js';
+
+/**
+ * Acquires a lock for the caller, who renews and releases it. A request that fails or is abandoned is cancelled, unless it has the
+ * caller's own idempotency key: that caller may repeat it.
+ */
+export async function forwardLock(exchange: Exchange, signal: Signal): Promise<ForwardedResponse> {
+  const { requester, target, call } = exchange;
+  const { runtime, work } = requester.lifecycle;
+  const hasOwnKey = call.idempotencyKey !== undefined;
+  const startMs = runtime.nowMs();
+  const { path, query } = target.waitMs === null ? target : target.without('wait');
+  const request = new LockRequest(requester, { ...call, path, query });
+  let grant: Grant;
+  try {
+    grant = await wait(request, exchange, signal);
+  } catch (error) {
+    if (!hasOwnKey) {
+      request.withdraw();
+    }
+    throw error;
+  }
+  if (call.signal.aborted && !hasOwnKey) {
+    await releaseLock(requester, work, grant);
+  }
+  // The caller counts the time to live from its own request, and the node has measured only the last attempt.
+  const waitedMs = Math.floor(exchange.sentMs - startMs) + grant.waitedMs;
+  return exchange.lastSuccess((text) => text.replace(/("waitedMs": ?)\d+/, `$1${waitedMs}`));
+}
+
+/** Waits in pieces, because a retry has the expiry of its first attempt. They keep the position in the queue by their idempotency key. */
+async function wait(request: LockRequest, exchange: Exchange, signal: Signal): Promise<Grant> {
+  const { requester, target, call, hasOwnExpiry } = exchange;
+  const { runtime } = requester.lifecycle;
+  const pieceMs = hasOwnExpiry ? Infinity : waitPieceMs;
+  let leftMs = target.waitMs ?? 0;
+  const endMs = runtime.nowMs() + leftMs;
+  for (;;) {
+    try {
+      return await request.ask(Math.min(pieceMs, leftMs), signal);
+    } catch (error) {
+      leftMs = Math.floor(endMs - runtime.nowMs());
+      // After `LOCK_LOST`, the request continues under a new key.
+      const isTaken = hasCode(error, 'LOCKED') || (hasCode(error, 'LOCK_LOST') && call.idempotencyKey === undefined);
+      if (!isTaken || leftMs <= 0) {
+        throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import type { Scope } from '../lifetime/scope.js';
+import type { Call } from '../requests/call.js';
+import type { Exchange, ForwardedResponse } from './exchange.js';
+
+/** The beginning of a response without events, which `pretty` may have indented. */
+const withoutEvents = /^\{\s*"revision":\s*(\d+),\s*"events":\s*\[\s*\]/;
+
+/** A long poll of a watch. If its node fails, the next one waits for the rest of the time. */
+export async function forwardPoll(exchange: Exchange, waitMs: number, scope: Scope): Promise<ForwardedResponse> {
+  const { requester, target, call } = exchange;
+  const endMs = scope.runtime.nowMs() + waitMs;
+  const poll = (headers: Call['headers']): Promise<ForwardedResponse> =>
+    exchange.send({
+      kind: 'resumablePoll',
+      headers,
+      waitMs,
+      signal: scope,
+      prepare: (next) => ({ ...next, path: target.withWait(endMs - scope.runtime.nowMs()).text }),
+      isResponseDue: (isLikelyLost) => Promise.resolve(isLikelyLost),
+    });
+  if (target.has('since') || target.has('lock') || Boolean(call.headers['last-event-id'])) {
+    return poll(call.headers);
+  }
+  if (target.isSet('initial')) {
+    // The response begins at once, and can be as large as the store.
+    const stream = await requester.open({ ...call, kind: 'download', signal: scope }, requester.timeoutMs);
+    return { status: 200, headers: exchange.headersOf(stream.response), body: stream.bytes() };
+  }
+  // Without a cursor, a retry would miss the changes since the first attempt.
+  const present = await exchange.send({ kind: 'read', path: target.withWait(1).text, signal: scope });
+  const revision = withoutEvents.exec(new TextDecoder().decode(present.body as Uint8Array))?.[1];
+  return revision === undefined ? present : poll({ ...call.headers, 'last-event-id': revision });
+}

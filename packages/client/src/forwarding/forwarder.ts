@@ -1,0 +1,83 @@
+import type { RaftdbClient } from '../client.js';
+import { RaftdbError } from '../errors.js';
+import type { Scope } from '../lifetime/scope.js';
+import type { ClientParts } from '../reader.js';
+import type { Kind } from '../requests/kinds.js';
+import { Exchange } from './exchange.js';
+import type { ForwardedRequest, ForwardedResponse } from './exchange.js';
+import { forwardLock } from './forward-lock.js';
+import { forwardPoll } from './forward-poll.js';
+import { ResumingWatch } from './resuming-watch.js';
+
+/**
+ * Performs the requests of other programs with a client's failover, idempotency keys, expiries and credentials, and returns the responses
+ * of the nodes. It knows the routes for keys, transactions, batches, leases, locks and watches. `raftctl proxy` is its only user.
+ */
+export class Forwarder {
+  private readonly parts: ClientParts;
+  /** The parent of the requests that last until something happens. */
+  private readonly waits: Scope;
+
+  constructor(client: RaftdbClient) {
+    this.parts = client.parts;
+    this.waits = this.parts.requester.lifecycle.work.child();
+  }
+
+  /** The time limit of a request that has neither `timeout` nor `wait`. */
+  get timeoutMs(): number {
+    return this.parts.requester.timeoutMs;
+  }
+
+  /** @throws RaftdbError if no response of a node tells the outcome; the reason of the request's signal. */
+  async forward(request: ForwardedRequest): Promise<ForwardedResponse> {
+    const exchange = new Exchange(this.parts.requester, request);
+    try {
+      return await this.perform(exchange);
+    } catch (error) {
+      const refusal = exchange.refusalOf(error);
+      if (refusal === null) {
+        throw error;
+      }
+      return refusal;
+    }
+  }
+
+  /** Ends the watches and the waits for locks, also later ones. Other requests continue. */
+  endWaits(): void {
+    this.waits.end(new RaftdbError('The proxy is shutting down.', { code: 'SHUTTING_DOWN', status: null }));
+  }
+
+  private perform(exchange: Exchange): Promise<ForwardedResponse> {
+    const { target, call, requester } = exchange;
+    const { path, waitMs } = target;
+    if (path === '/watch' && !target.has('wait')) {
+      return new ResumingWatch(exchange, this.parts, this.waits.child(call.signal)).open();
+    }
+    if (path === '/watch' && waitMs !== null) {
+      return forwardPoll(exchange, waitMs, this.waits.child(call.signal));
+    }
+    if (call.method === 'POST' && path.startsWith('/lock/')) {
+      return forwardLock(exchange, waitMs === null ? call.signal : this.waits.child(call.signal));
+    }
+    const kind = kindOf(exchange);
+    const needsKey = call.method !== 'GET' && kind !== 'keepAlive';
+    return exchange.send({
+      kind,
+      idempotencyKey: call.idempotencyKey ?? (needsKey ? requester.newIdempotencyKey() : undefined),
+    });
+  }
+}
+
+/** Leases and locks get the client's reserved connections, so that a burst of writes costs no caller its lock. */
+function kindOf({ call: { method }, target }: Exchange): Kind {
+  if (target.has('min-revision') || target.has('revision')) {
+    return 'waitingRead';
+  }
+  if (/^\/(?:lease|lock)\//.test(target.path)) {
+    return method === 'DELETE' ? 'release' : 'keepAlive';
+  }
+  if (method === 'GET') {
+    return 'read';
+  }
+  return target.path === '/lease' ? 'lease' : 'write';
+}
