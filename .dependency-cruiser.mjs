@@ -285,7 +285,10 @@ export default {
       comment:
         "raftctl knows the server's responses and its backup files, but neither its state machine nor its services.",
       from: { path: '^packages/cli/src/' },
-      to: { path: '^src/', pathNot: '^src/(api|backup|lib)/|^src/process/proxy-options' },
+      to: {
+        path: '^src/',
+        pathNot: '^src/(api|backup|lib)/|^src/process/proxy-options|^src/http/connections/byte-budget',
+      },
     },
     {
       name: 'console-uses-the-public-client',

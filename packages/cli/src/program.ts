@@ -10,6 +10,7 @@ import { addLockCommands } from './commands/lock.js';
 import { addLockListCommand } from './commands/locks.js';
 import { addMemberCommands } from './commands/members.js';
 import { addMoveCommands } from './commands/move.js';
+import { addProxyCommand } from './commands/proxy.js';
 import { addRolloutCommand } from './commands/rollout.js';
 import { addSchemaCommands } from './commands/schema.js';
 import { addStatusCommands } from './commands/status.js';
@@ -60,6 +61,8 @@ export function makeProgram(version: string): Command {
   addLockListCommand(program);
   addLeaseCommands(program);
   addJobCommands(program);
+  program.commandsGroup('Other languages:');
+  addProxyCommand(program);
   program.commandsGroup('Cluster:');
   addStatusCommands(program);
   addMemberCommands(program);

@@ -93,3 +93,47 @@ Signals:
 Examples:
   raftctl config exec config/worker --env-prefix APP_ -- ./worker
   raftctl config exec config/worker --names PORT,HOST -- ./worker`;
+
+export const proxyHelp = `
+The proxy serves /key, /txn, /batch, /lease, /lock and /watch as a node does, except for the listing
+of leases. The guide docs/guides/other-languages.md shows how to use it.
+
+Who may call it:
+  All callers use the proxy's token, so they share its permissions, leases, idempotency keys and
+  rate limits. Every user of the machine can reach a loopback address. A Unix socket has mode 0600,
+  and replaces the one of a proxy that has crashed. The proxy refuses browsers, a Host header that
+  is not localhost or a loopback address, an Authorization header, and paths with . or .. as a
+  segment. Use such a key in a transaction.
+
+Requests:
+  The proxy retries for --timeout, or for a second longer than the request's own timeout, plus its
+  wait. It adds an Idempotency-Key and a Raftdb-Expiry to each write that has none, and never
+  redirects. A write that it gives up on gets 504 OUTCOME_UNKNOWN if it may have been applied. If
+  no node was reached, the response is 503 NO_LEADER. The proxy has no cache.
+
+Locks:
+  The caller renews and releases its locks. If it disconnects before it has the response, or that
+  is an error, the proxy cancels the request. It does not if the caller has sent an Idempotency-Key,
+  with which it can repeat the request. The refusal of a lock or lease has "mayHaveHappened": true
+  if an earlier attempt got no response.
+
+Watches:
+  A stream continues at another node, for however long an outage lasts. Heartbeats continue
+  meanwhile, but progress events do not. After a restore, in a rebuilt cluster or behind the
+  history, the stream gets the event gone. It gets the event end if the token is refused, if the
+  proxy stops, or if a node fails in the middle of a revision or initial state of more than 16 MiB.
+
+Limits:
+  A body can have up to 32 MiB, if the nodes accept that, and must arrive within 30 seconds. Beyond
+  4,096 open requests, further ones get 503 OVERLOADED, except those that renew, check or release a
+  lock. The proxy holds 64 MiB of requests and as much of responses. Beyond that, large requests
+  wait and the slowest callers are disconnected. So is a caller that reads nothing for a minute.
+
+Stopping:
+  On SIGINT or SIGTERM, the proxy stops listening, ends watches and waits, finishes the other
+  requests for up to --timeout, and exits with 0. For a probe, use --check or GET /livez.
+
+Examples:
+  raftctl proxy --endpoints host-01,host-02,host-03 --cacert ca.crt --token-file app.token
+  raftctl proxy --listen unix:/run/app/raftdb.sock
+  raftctl proxy --check`;

@@ -1,0 +1,87 @@
+import { once } from 'node:events';
+import { lstat, unlink } from 'node:fs/promises';
+import type { Server } from 'node:http';
+import { connect } from 'node:net';
+import { formatAddress, parseAddress } from '../../../../src/lib/address.js';
+import type { Address } from '../../../../src/lib/address.js';
+import { messageOf } from '../../../client/src/message-of.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
+
+export type ListenAddress = Address | { readonly path: string };
+
+/** The limit of macOS, which is below that of Linux. Node.js 20 silently cuts a longer path off. */
+const socketPathBytesMax = 103;
+
+/** Reads `--listen`. @throws CommandFailure unless only this machine can reach the address. */
+export function listenAddressOf(text: string): ListenAddress {
+  const path = /^unix:(?:\/\/(?=\/))?(.+)$/is.exec(text)?.[1] ?? (/^\.{0,2}\//.test(text) ? text : undefined);
+  if (path !== undefined) {
+    return socketAt(path);
+  }
+  const address = parseAddress(text.replace(/^http:\/\/(.*?)\/?$/i, '$1'));
+  if (address === null || !isLoopback(address.host)) {
+    throw wrongUse(
+      '--listen takes a loopback address such as 127.0.0.1:8090, or unix:PATH. Whoever reaches the proxy can use its token.',
+    );
+  }
+  // A name could resolve to anything.
+  return /^localhost/i.test(address.host) ? { ...address, host: '127.0.0.1' } : address;
+}
+
+/** @param host - As `parseAddress` returns it. */
+export function isLoopback(host: string): boolean {
+  return /^(?:localhost\.?|127(?:\.\d+){3}|::1)$/i.test(host);
+}
+
+export function textOf(address: ListenAddress): string {
+  return 'path' in address ? `unix:${address.path}` : `http://${formatAddress(address)}`;
+}
+
+/** @throws CommandFailure. */
+export async function listen(server: Server, address: ListenAddress): Promise<void> {
+  try {
+    if ('path' in address) {
+      await removeAbandoned(address.path);
+    }
+    // The socket is created with its mode, since anybody could connect before a `chmod`.
+    const umask = process.umask(0o177);
+    server.listen(address);
+    process.umask(umask);
+    await once(server, 'listening');
+  } catch (error) {
+    const remedy = codeOf(error) === 'EADDRINUSE' ? 'It is in use. Choose another with --listen.' : messageOf(error);
+    throw new CommandFailure(`Cannot listen on ${textOf(address)}. ${remedy}`);
+  }
+}
+
+function socketAt(path: string): ListenAddress {
+  if (process.platform === 'win32') {
+    throw wrongUse('On Windows, --listen takes only a loopback address such as 127.0.0.1:8090.');
+  }
+  if (Buffer.byteLength(path) > socketPathBytesMax) {
+    throw wrongUse(`The path of a Unix socket can have at most ${socketPathBytesMax} bytes. Choose a shorter one.`);
+  }
+  // Node takes a path of digits for a port.
+  return { path: path.includes('/') ? path : `./${path}` };
+}
+
+/** Removes the socket of a proxy that has crashed. A file of another kind stays, and so does a socket that accepts connections. */
+async function removeAbandoned(path: string): Promise<void> {
+  if ((await lstat(path).catch(() => null))?.isSocket() !== true) {
+    return;
+  }
+  const socket = connect({ path });
+  const failure = await once(socket, 'connect').then(() => null, codeOf);
+  socket.destroy();
+  if (failure === 'ECONNREFUSED') {
+    await unlink(path);
+  }
+}
+
+function codeOf(error: unknown): string | undefined {
+  return (error as NodeJS.ErrnoException).code;
+}
+
+function wrongUse(message: string): CommandFailure {
+  return new CommandFailure(message, exitCodes.wrongUse);
+}
