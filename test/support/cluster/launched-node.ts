@@ -105,6 +105,10 @@ export class LaunchedNode {
     this.child.kill('SIGKILL');
   }
 
+  signal(name: NodeJS.Signals): void {
+    this.child.kill(name);
+  }
+
   /** Everything that this process wrote. */
   get output(): string {
     return tailOf(this.plan.logFile, this.logStart, Infinity);

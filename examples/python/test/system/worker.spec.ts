@@ -1,37 +1,17 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { request as httpRequest } from 'node:http';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import type { NodeProcess } from '../../../../test/support/cluster/node-process.js';
+import { patientRequests, ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { blocksOf } from '../../../../test/support/documented-commands.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
-import { at } from '../../../../src/lib/assert.js';
-import { withServer } from '../../../../test/support/raftctl.js';
+import { killPrograms, Python, startProxy } from '../support/programs.js';
 
-const script = fileURLToPath(new URL('../../worker.py', import.meta.url));
-const workers: Worker[] = [];
 let cluster: ProcessCluster;
 let node: NodeProcess;
+let proxy: Awaited<ReturnType<typeof startProxy>>;
 
-class Worker {
-  readonly child: ChildProcessWithoutNullStreams;
-  /** Without the reports of retries, which a busy machine causes too. */
-  output = '';
-
-  constructor(ttl: string, urls = [node.url]) {
-    this.child = spawn('python3', ['-I', '-S', script, urls.join(), ttl], { env: { ...process.env, no_proxy: '*' } });
-    for (const input of [this.child.stdout, this.child.stderr]) {
-      createInterface({ input }).on('line', (line) => (this.output += line.startsWith('retrying') ? '' : `${line}\n`));
-    }
-    this.child.on('close', (status) => (this.output += `exit ${String(status)}\n`));
-    workers.push(this);
-  }
-
-  says(text: string): Promise<void> {
-    return node.until(() => Promise.resolve(this.output.includes(text)), `followed by a worker that prints ${text}`);
+class Worker extends Python {
+  constructor(ttl: string) {
+    super('worker.py', proxy.url, ttl);
   }
 
   /** The path of its lease, once it holds the lock. */
@@ -59,31 +39,42 @@ async function outlast(ttl: string): Promise<void> {
 
 describeIf(hasProgram('python3'))('the Python worker', () => {
   beforeAll(async () => {
-    cluster = await ProcessCluster.start(1);
+    cluster = await ProcessCluster.start(1, patientRequests);
     node = cluster.node('node01');
   });
 
-  afterEach(async () => {
-    workers.splice(0).forEach(({ child }) => child.kill('SIGKILL'));
-    await node.json('/key?prefix=jobs/', { method: 'DELETE' });
-    await node.json('/key?prefix=locks/', { method: 'DELETE' });
+  beforeEach(async () => {
+    await node.json('/key?prefix=python/', { method: 'DELETE' });
+    proxy = await startProxy('--endpoints', node.url);
   });
+
+  afterEach(killPrograms);
 
   afterAll(() => cluster.destroy());
 
-  it('processes old and new jobs for longer than its ttl, and stops when its lease is revoked', async () => {
-    await put('jobs/old');
+  it('processes only its own tasks for longer than its ttl, and stops when its lease is revoked', async () => {
+    await put('jobs/report/job');
+    await put('python/inbox/old');
     const worker = new Worker('12s');
-    await worker.says('processed "jobs/old"');
+    await worker.says('processed "python/inbox/old" as number 1');
     await outlast('13s');
-    await put('jobs/new');
-    await worker.says('processed "jobs/new"');
-    expect((await node.json('/key/done/jobs/new')).body).toEqual({ 'done/jobs/new': 'GRÜSS' });
+    await put('python/inbox/new%20%3F');
+    await worker.says('processed "python/inbox/new ?" as number 2');
+    expect((await node.json('/key/python/done/new%20%3F')).body).toEqual({ 'python/done/new ?': 'GRÜSS' });
+    expect(await node.json('/key/jobs/report/job')).toMatchObject({ status: 200 });
     await node.json(await worker.lease(), { method: 'DELETE' });
     await worker.says('LOCK_LOST: The lock could not be renewed.\nexit 1\n');
   });
 
-  it('releases the lock to the next worker on Ctrl+C', async () => {
+  it('runs the lock of the guide', async () => {
+    const blocks = blocksOf('docs/guides/other-languages.md', { language: 'python' });
+    const use = blocks.filter((block) => block.startsWith('store =')).join('\n');
+    await new Python('-c', `from raftdb import *\n${use.replace('Store()', `Store("${proxy.url}")`)}`).says('exit 0');
+    expect((await node.json('/key/reports/last')).body).toEqual({ 'reports/last': 1 });
+    expect(await node.json('/lock/locks/report')).toMatchObject({ status: 404 });
+  });
+
+  it('releases the lock to the next worker on Ctrl-C', async () => {
     const first = new Worker('1h');
     await first.lease();
     const second = new Worker('1h');
@@ -95,90 +86,48 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
   it('cannot write between losing its lease and the next keepalive', async () => {
     const worker = new Worker('1h');
     await node.json(await worker.lease(), { method: 'DELETE' });
-    await put('jobs/late');
+    await put('python/inbox/late');
     await worker.expectLockLost();
-    expect(await node.json('/key/done/jobs/late')).toMatchObject({ status: 404 });
+    expect(await node.json('/key/python/done/late')).toMatchObject({ status: 404 });
   });
 
   it.each([false, true])("stops when the holder's key is deleted (another client acquires: %s)", async (isTaken) => {
     const worker = new Worker('12s');
     await worker.lease();
-    await node.json('/key?prefix=locks/', { method: 'DELETE' });
+    await node.json('/key?prefix=python/lock/', { method: 'DELETE' });
     if (isTaken) {
-      await node.json('/lock/locks/worker', { method: 'POST', body: '{"ttl": "1h"}' });
+      await node.json('/lock/python/lock', { method: 'POST', body: '{"ttl": "1h"}' });
     }
     await worker.expectLockLost();
   });
 
-  it.each(['/lock/', '/txn'])('learns the result of %s after its response is lost', async (path) => {
-    let isLost = false;
-    const forward = (request: IncomingMessage, response: ServerResponse): void => {
-      const { url = '', method, headers } = request;
-      const upstream = httpRequest(node.url + url, { method, headers }, (result) => {
-        if (!isLost && url.startsWith(path)) {
-          isLost = true;
-          result.resume();
-          response.destroy();
-        } else {
-          result.pipe(response.writeHead(result.statusCode ?? 502, result.headers));
-        }
-      });
-      request.pipe(upstream).on('error', () => response.destroy());
-    };
-    await put('jobs/once');
-    await withServer(forward, (proxy) => new Worker('1h', [`http://${proxy}`]).says('processed "jobs/once"'));
-    expect(isLost).toBe(true);
-  });
-
   it('stops by its own clock when the node does not respond', async () => {
     const worker = new Worker('10s');
-    await worker.lease();
+    await put('python/inbox/first');
+    await worker.says('processed');
     node.signal('SIGSTOP');
     try {
-      await worker.expectLockLost();
+      await worker.says('stopped: LOCK_LOST');
     } finally {
       node.signal('SIGCONT');
     }
   });
-});
 
-describeIf(hasProgram('python3'))('the Python worker in its own cluster', () => {
-  afterEach(async () => {
-    workers.splice(0).forEach(({ child }) => child.kill('SIGKILL'));
-    await cluster.destroy();
+  it('loses its lock while it is frozen, although its proxy runs', async () => {
+    const worker = new Worker('6s');
+    await worker.lease();
+    worker.child.kill('SIGSTOP');
+    await new Worker('1h').lease();
+    worker.child.kill('SIGCONT');
+    await worker.expectLockLost();
   });
 
-  it.each(['SIGKILL', 'SIGSTOP'] as const)(
-    'keeps its lock, or keeps waiting, after %s of the leader',
-    async (signal) => {
-      cluster = await ProcessCluster.start(3);
-      const { leader, followers } = await cluster.roles(cluster.node('node01'));
-      node = at(followers, 0);
-      const urls = [leader, ...followers].map(({ url }) => url);
-      const holder = new Worker('20s', urls);
-      await holder.lease();
-      const waiter = new Worker('20s', urls);
-      await outlast('1s');
-      leader.signal(signal);
-      await node.until(
-        async () => ![null, leader.id].includes((await cluster.view(node)).leaderId),
-        'under a new leader',
-      );
-      await outlast('21s');
-      await put('jobs/after');
-      await holder.says('processed "jobs/after"');
-      expect(waiter.output).toBe('');
-      holder.child.kill('SIGINT');
-      await waiter.lease();
-    },
-  );
-
-  it('backs off at one request per second, and processes its job', async () => {
-    cluster = await ProcessCluster.start(1, ['--client-requests-per-second', '1']);
-    node = cluster.node('node01');
-    await put('jobs/slow');
-    const worker = new Worker('1h');
-    await worker.says('processed "jobs/slow"');
-    expect(worker.output).not.toContain('stopped');
+  it('stops when its proxy crashes, and its lock expires', async () => {
+    const worker = new Worker('6s');
+    await worker.lease();
+    proxy.child.kill('SIGKILL');
+    await worker.says('exit 1');
+    expect(worker.output).toMatch(/^acquired.*\nstopped: .*\nexit 1\n$/);
+    await node.until(async () => (await node.json('/lock/python/lock')).status === 404, 'without a holder');
   });
 });
