@@ -53,6 +53,8 @@ export class Link {
   sent = '';
   /** Sees each chunk from the node. If it returns true, the chunk is lost and its connection breaks. */
   breaksAt: (chunk: string) => boolean = () => false;
+  /** Changes each chunk to the node, but not its length. */
+  edit: (chunk: string) => string = (chunk) => chunk;
   private readonly sockets = new Set<Socket>();
   readonly server = createServer({ noDelay: true }, (near) => {
     const far = connect({ host: '127.0.0.1', port: this.nodePort, noDelay: true });
@@ -65,7 +67,7 @@ export class Link {
     }
     near.on('data', (chunk: Buffer) => {
       this.sent += chunk.toString('latin1');
-      return this.isDown ? near.destroy() : far.write(chunk);
+      return this.isDown ? near.destroy() : far.write(this.edit(chunk.toString('latin1')), 'latin1');
     });
     far.on('data', (chunk: Buffer) => (this.breaksAt(chunk.toString('latin1')) ? far.destroy() : near.write(chunk)));
   });

@@ -1,7 +1,7 @@
 import { hasCode } from '../errors.js';
 import type { Signal } from '../lifetime/signals.js';
 import { waitPieceMs } from '../locking/acquire.js';
-import { LockRequest, releaseLock } from '../locking/lock-request.js';
+import { LockRequest } from '../locking/lock-request.js';
 import type { Grant } from '../locking/lock-request.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
 
@@ -11,8 +11,7 @@ import type { Exchange, ForwardedResponse } from './exchange.js';
  */
 export async function forwardLock(exchange: Exchange, signal: Signal): Promise<ForwardedResponse> {
   const { requester, target, call } = exchange;
-  const { runtime, work } = requester.lifecycle;
-  const hasOwnKey = call.idempotencyKey !== undefined;
+  const { runtime } = requester.lifecycle;
   const startMs = runtime.nowMs();
   const { path, query } = target.waitMs === null ? target : target.without('wait');
   const request = new LockRequest(requester, { ...call, path, query });
@@ -20,13 +19,10 @@ export async function forwardLock(exchange: Exchange, signal: Signal): Promise<F
   try {
     grant = await wait(request, exchange, signal);
   } catch (error) {
-    if (!hasOwnKey) {
+    if (call.idempotencyKey === undefined) {
       request.withdraw();
     }
     throw error;
-  }
-  if (call.signal.aborted && !hasOwnKey) {
-    await releaseLock(requester, work, grant);
   }
   // The caller counts the time to live from its own request, and the node has measured only the last attempt.
   const waitedMs = Math.floor(exchange.sentMs - startMs) + grant.waitedMs;

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from '@jest/globals';
 import { until } from '../../../../../test/support/eventually.js';
 import { ProxiedNode, responseTo } from '../../support/proxied-node.js';
@@ -16,10 +17,10 @@ afterEach(() => {
 const valueOf = (bytes: number) => `"${'x'.repeat(bytes - 2)}"`;
 
 /** A caller that sends this and reads nothing. */
-function stall(text: string): Socket {
+function stall(request: string): Socket {
   const socket = connect(proxied.proxy.port, '127.0.0.1').on('error', () => undefined);
   sockets.push(socket);
-  socket.write(text);
+  socket.write(request);
   return socket;
 }
 
@@ -47,6 +48,15 @@ test.each<Record<string, string>>([{}, { 'transfer-encoding': 'chunked' }])(
     expect(proxied.link.sent).not.toContain('/key/b');
   },
 );
+
+test('a refused caller can send all of its body before it reads the response', async () => {
+  proxied = await ProxiedNode.start({ limits: { bodyBytesMax: 100_000 } });
+  const socket = stall(
+    'PUT /key/a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 20000000\r\n\r\n',
+  );
+  expect(await new Promise((resolve) => socket.write(valueOf(20_000_000), resolve))).toBeFalsy();
+  expect(await text(socket)).toContain('BODY_TOO_LARGE');
+});
 
 test('a burst of large writes waits for memory, and none fails', async () => {
   proxied = await ProxiedNode.start({ limits: { heldBytesMax: 100_000 } });

@@ -85,9 +85,20 @@ test('a wait for a lock keeps its position when its connection breaks, and repor
   const grant = JSON.parse((await first).text) as { fence: number; waitedMs: number };
   expect(grant.waitedMs).toBeGreaterThan((releasedMs - queuedMs) / 2);
   expect(grant.waitedMs).toBeLessThan(performance.now() - startMs);
-  expect(proxied.link.sent).toContain('wait=20000ms');
   await proxied.call(`DELETE /lock/l?fence=${grant.fence}`);
   expect((await second).fence).toBeGreaterThan(grant.fence);
+});
+
+test('a long wait consists of pieces with one idempotency key', async () => {
+  proxied = await ProxiedNode.start();
+  const { link } = proxied;
+  const { fence } = await proxied.direct<{ fence: number }>('POST /lock/l', { ttl: '1h' });
+  link.edit = (chunk) => chunk.replace(/wait=\d{5}ms/, 'wait=00020ms');
+  const wait = proxied.call('POST /lock/l?wait=10m', forAnHour);
+  await until(() => link.sent.split('wait=20000ms').length > 4);
+  await proxied.direct(`DELETE /lock/l?fence=${fence}`);
+  expect(await wait).toMatchObject({ status: 200 });
+  expect(new Set(link.sent.match(/idempotency-key: .*/g)).size).toBe(1);
 });
 
 test('a lock whose caller has disconnected is released', async () => {
