@@ -283,7 +283,7 @@ export default {
       name: 'raftctl-stands-alone',
       severity: 'error',
       comment:
-        "raftctl knows the server's responses and its backup files, but neither its state machine nor its services.",
+        "raftctl knows the server's responses, backup files and byte budget, but neither its state machine nor its services.",
       from: { path: '^packages/cli/src/' },
       to: {
         path: '^src/',

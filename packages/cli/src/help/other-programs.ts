@@ -126,8 +126,9 @@ Watches:
 Limits:
   A body can have up to 32 MiB, if the nodes accept that, and must arrive within 30 seconds. Beyond
   4,096 open requests, further ones get 503 OVERLOADED, except those that renew, check or release a
-  lock. The proxy holds 64 MiB of requests and as much of responses. Beyond that, large requests
-  wait and the slowest callers are disconnected. So is a caller that reads nothing for a minute.
+  lock. Large requests wait while the proxy holds 64 MiB of them. If unread responses take as much,
+  the slowest callers are disconnected, and so is any caller that reads nothing for a minute. Up to
+  96 responses that are still arriving from the nodes need memory besides that.
 
 Stopping:
   On SIGINT or SIGTERM, the proxy stops listening, ends watches and waits, finishes the other
