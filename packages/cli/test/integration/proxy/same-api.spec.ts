@@ -156,6 +156,7 @@ test("a caller's own expiry works as the manual describes", async () => {
   const put = (expiry: string) =>
     proxied.call('PUT /key/paid', { body: `"${'x'.repeat(20_000)}"`, headers: { 'raftdb-expiry': expiry } });
   const { logTimeMs, scope } = JSON.parse((await put('0')).text) as { logTimeMs: number; scope: string };
+  expect(proxied.link.sent).toContain('PUT /key/paid');
   expect(await proxied.direct('GET /key/paid')).toMatchObject({ code: 'KEY_NOT_FOUND' });
   expect(await put(`${logTimeMs + 300_000}@${scope}`)).toMatchObject({
     status: 200,

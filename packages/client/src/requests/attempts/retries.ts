@@ -68,7 +68,7 @@ export class Retries {
       sentMs,
       expiry,
     };
-    return expiry === unknownExpiry && this.needsTimeRequest(attempt)
+    return expiry === unknownExpiry && this.expiry?.isFixed === false && this.needsTimeRequest(attempt)
       ? { ...attempt, ...timeRequestFor(call) }
       : attempt;
   }
