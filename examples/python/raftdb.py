@@ -47,12 +47,11 @@ class Lock:
         self.released = threading.Event()
 
     def __enter__(self):
-        sent = time.monotonic()
         response = self.store.send("POST", f"/lock/{self.name}", {"ttl": self.ttl}, wait="10m")
         self.grant = json.load(response)
         self.headers = {"Raftdb-Cluster-Id": response.headers["Raftdb-Cluster-Id"]}
-        self.extend(sent + 0.95 * self.grant["waitedMs"] / 1000)
-        threading.Thread(target=self.renew, daemon=True).start()
+        self.renew()  # After a long wait, it is unknown how much of the TTL is left.
+        threading.Thread(target=self.keep, daemon=True).start()
         return self
 
     def __exit__(self, *_):
@@ -62,17 +61,17 @@ class Lock:
             with suppress(StoreError, OSError, HTTPException):  # The lock expires anyway.
                 self.store.call("DELETE", f"/lock/{self.name}", None, self.headers, fence=self.grant["fence"])
 
-    def extend(self, sent):
+    def renew(self):
+        sent = time.monotonic()
+        self.store.call("POST", f"/lease/{self.grant['lease']}/keepalive")
+        if self.store.call("GET", f"/lock/{self.name}")["fence"] != self.grant["fence"]:
+            raise StoreError("LOCK_LOST", "The lock was taken away.")  # Its lease can outlive it.
         self.deadline = sent + 0.95 * self.grant["ttlMs"] / 1000  # The rest is a margin for clock drift.
 
-    def renew(self):
+    def keep(self):
         with suppress(StoreError, OSError, HTTPException):
             while not self.released.wait(self.grant["ttlMs"] / 3000):
-                sent = time.monotonic()
-                self.store.call("POST", f"/lease/{self.grant['lease']}/keepalive")
-                if self.store.call("GET", f"/lock/{self.name}")["fence"] != self.grant["fence"]:
-                    break  # A keepalive succeeds even after the lock was taken away.
-                self.extend(sent)
+                self.renew()
         self.deadline = 0
 
     def check(self):

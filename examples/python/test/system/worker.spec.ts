@@ -74,6 +74,21 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
     expect(await node.json('/lock/locks/report')).toMatchObject({ status: 404 });
   });
 
+  it('can use a lock after a wait that is much longer than its ttl', async () => {
+    const program = `
+import time, raftdb
+class SlowStore(raftdb.Store):
+    def send(self, *arguments, **query):
+        if "wait" in query:
+            time.monotonic = lambda now=time.monotonic: now() + 590
+        return super().send(*arguments, **query)
+with raftdb.Lock(SlowStore("${proxy.url}"), "python/lock") as lock:
+    lock.check()`;
+    const python = new Python('-c', program);
+    await python.says('exit');
+    expect(python.output).toBe('exit 0\n');
+  });
+
   it('releases the lock to the next worker on Ctrl-C', async () => {
     const first = new Worker('1h');
     await first.lease();
