@@ -1,15 +1,16 @@
 import { hasCode } from '../errors.js';
-import type { Signal } from '../lifetime/signals.js';
+import type { Scope } from '../lifetime/scope.js';
 import { waitPieceMs } from '../locking/acquire.js';
 import { LockRequest } from '../locking/lock-request.js';
 import type { Grant } from '../locking/lock-request.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
+import { outlastOutage } from './outlast-outage.js';
 
 /**
  * Acquires a lock for the caller, who renews and releases it. A request that fails or is abandoned is cancelled, unless it has the
  * caller's own idempotency key: that caller may repeat it.
  */
-export async function forwardLock(exchange: Exchange, signal: Signal): Promise<ForwardedResponse> {
+export async function forwardLock(exchange: Exchange, scope: Scope): Promise<ForwardedResponse> {
   const { requester, target, call } = exchange;
   const { runtime } = requester.lifecycle;
   const startMs = runtime.nowMs();
@@ -17,7 +18,7 @@ export async function forwardLock(exchange: Exchange, signal: Signal): Promise<F
   const request = new LockRequest(requester, { ...call, path, query });
   let grant: Grant;
   try {
-    grant = await wait(request, exchange, signal);
+    grant = await wait(request, exchange, scope);
   } catch (error) {
     if (call.idempotencyKey === undefined) {
       request.withdraw();
@@ -30,20 +31,18 @@ export async function forwardLock(exchange: Exchange, signal: Signal): Promise<F
 }
 
 /** Waits in pieces, because a retry has the expiry of its first attempt. They keep the position in the queue by their idempotency key. */
-async function wait(request: LockRequest, exchange: Exchange, signal: Signal): Promise<Grant> {
-  const { requester, target, call, hasOwnExpiry } = exchange;
-  const { runtime } = requester.lifecycle;
+async function wait(request: LockRequest, exchange: Exchange, scope: Scope): Promise<Grant> {
+  const { target, call, hasOwnExpiry } = exchange;
   const pieceMs = hasOwnExpiry ? Infinity : waitPieceMs;
-  let leftMs = target.waitMs ?? 0;
-  const endMs = runtime.nowMs() + leftMs;
+  const endMs = scope.runtime.nowMs() + (target.waitMs ?? 0);
+  const leftMs = (): number => Math.max(0, Math.ceil(endMs - scope.runtime.nowMs()));
   for (;;) {
     try {
-      return await request.ask(Math.min(pieceMs, leftMs), signal);
+      return await outlastOutage(exchange, { scope, endMs }, () => request.ask(Math.min(pieceMs, leftMs()), scope));
     } catch (error) {
-      leftMs = Math.floor(endMs - runtime.nowMs());
       // After `LOCK_LOST`, the request continues under a new key.
       const isTaken = hasCode(error, 'LOCKED') || (hasCode(error, 'LOCK_LOST') && call.idempotencyKey === undefined);
-      if (!isTaken || leftMs <= 0) {
+      if (!isTaken || leftMs() <= 1) {
         throw error;
       }
     }

@@ -1,6 +1,7 @@
 import type { Scope } from '../lifetime/scope.js';
 import type { Call } from '../requests/call.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
+import { outlastOutage } from './outlast-outage.js';
 
 /** The beginning of a response without events, which `pretty` may have indented. */
 const withoutEvents = /^\{\s*"revision":\s*(\d+),\s*"events":\s*\[\s*\]/;
@@ -9,8 +10,10 @@ const withoutEvents = /^\{\s*"revision":\s*(\d+),\s*"events":\s*\[\s*\]/;
 export async function forwardPoll(exchange: Exchange, waitMs: number, scope: Scope): Promise<ForwardedResponse> {
   const { requester, target, call } = exchange;
   const endMs = scope.runtime.nowMs() + waitMs;
+  const send = (read: Parameters<Exchange['send']>[0]): Promise<ForwardedResponse> =>
+    outlastOutage(exchange, { scope, endMs }, () => exchange.send(read));
   const poll = (headers: Call['headers']): Promise<ForwardedResponse> =>
-    exchange.send({
+    send({
       kind: 'resumablePoll',
       headers,
       waitMs,
@@ -23,11 +26,13 @@ export async function forwardPoll(exchange: Exchange, waitMs: number, scope: Sco
   }
   if (target.isSet('initial')) {
     // The response begins at once, and can be as large as the store.
-    const stream = await requester.open({ ...call, kind: 'download', signal: scope }, requester.timeoutMs);
+    const stream = await outlastOutage(exchange, { scope, endMs }, () =>
+      requester.open({ ...call, kind: 'download', signal: scope }, requester.timeoutMs),
+    );
     return { status: 200, headers: exchange.headersOf(stream.response), body: stream.bytes() };
   }
   // Without a cursor, a retry would miss the changes since the first attempt.
-  const present = await exchange.send({ kind: 'read', path: target.withWait(1).text, signal: scope });
+  const present = await send({ kind: 'read', path: target.withWait(1).text, signal: scope });
   const revision = withoutEvents.exec(new TextDecoder().decode(present.body as Uint8Array))?.[1];
   return revision === undefined ? present : poll({ ...call.headers, 'last-event-id': revision });
 }

@@ -57,7 +57,7 @@ export class Forwarder {
       return forwardPoll(exchange, waitMs, this.waits.child(call.signal));
     }
     if (call.method === 'POST' && path.startsWith('/lock/')) {
-      return forwardLock(exchange, waitMs === null ? call.signal : this.waits.child(call.signal));
+      return forwardLock(exchange, (waitMs === null ? requester.lifecycle.work : this.waits).child(call.signal));
     }
     const kind = kindOf(exchange);
     const needsKey = call.method !== 'GET' && kind !== 'keepAlive';

@@ -3,6 +3,7 @@ import { hasCode, RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { ResponseStream } from '../requests/response-stream.js';
+import { isInterruption, isLocalShutdown } from '../requests/verdict.js';
 import { isOtherCluster, reconnecting, silenceMsMax } from '../watching/connection.js';
 import type { WatchClient } from '../watching/connection.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
@@ -50,8 +51,13 @@ export class ResumingWatch {
 
   /** Resolves with the first event. That has a cursor, without which a second connection could miss changes. */
   async open(): Promise<ForwardedResponse> {
-    // An `EventSource` would give up for good at an error status.
-    const chunks = this.chunks(this.isEventSource ? null : await this.connect());
+    let stream: ResponseStream;
+    try {
+      stream = await this.connect();
+    } catch (error) {
+      return this.transientEnd(error);
+    }
+    const chunks = this.chunks(stream);
     const first = await chunks.next();
     return { status: 200, headers: this.headers ?? {}, body: encoded(first.value ?? '', chunks) };
   }
@@ -64,7 +70,24 @@ export class ResumingWatch {
     return !this.isLines && this.accept.includes('text/event-stream');
   }
 
-  private async *chunks(first: ResponseStream | null): AsyncGenerator<string, undefined> {
+  /** An `EventSource` would give up for good at an error status, so it gets the event `end` with its own cursor. @throws Other errors. */
+  private transientEnd(error: unknown): ForwardedResponse {
+    if (!this.isEventSource || !(isInterruption(error) || isLocalShutdown(error))) {
+      throw error;
+    }
+    const { call, target } = this.exchange;
+    const revision = Number(call.headers['last-event-id'] ?? target.only('since')) || 0;
+    const { code } = error as RaftdbError;
+    const reason = hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER') ? 'NO_LEADER' : code;
+    const text = this.format({ name: 'end', id: null, data: JSON.stringify({ revision, reason }) });
+    return {
+      status: 200,
+      headers: { 'content-type': 'text/event-stream; charset=utf-8' },
+      body: new TextEncoder().encode(text),
+    };
+  }
+
+  private async *chunks(first: ResponseStream): AsyncGenerator<string, undefined> {
     const { client, scope } = this;
     const loop = client.requester.lifecycle.startLoop(scope, { kind: 'watch', name: this.exchange.target.query });
     const opened = [first];

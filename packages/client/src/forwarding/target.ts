@@ -48,8 +48,8 @@ export class Target {
     return new Target(this.path, `${this.without('wait').query}&wait=${Math.max(1, Math.round(ms))}ms`);
   }
 
-  /** A node refuses a parameter that is repeated. */
-  private only(name: string): string | undefined {
+  /** Undefined also for a parameter that is repeated, which a node refuses. */
+  only(name: string): string | undefined {
     const values = this.parameters.getAll(name);
     return values.length === 1 ? values[0] : undefined;
   }

@@ -171,3 +171,25 @@ test('a long poll without a cursor gets a change that happens during an outage',
   await during(() => proxied.direct('PUT /key/a', 1));
   expect(keysIn((JSON.parse((await poll).text) as { events: Line[] }).events)).toEqual(['a']);
 });
+
+test('a long poll outlasts an outage that is longer than its timeout', async () => {
+  proxied = await ProxiedNode.start({ client: { timeoutMs: 500 } });
+  await until(async () => (await proxied.call('GET /key')).status === 200);
+  const { revision } = await proxied.direct<{ revision: number }>('PUT /key/a', 1);
+  const poll = proxied.call(`GET /watch?wait=1m&since=${revision}`);
+  await until(() => proxied.link.sent.includes('wait='));
+  await during(async () => {
+    expect(await proxied.call('GET /key/a?timeout=1ms')).toMatchObject({ status: 503 });
+    await proxied.direct('PUT /key/b', 1);
+  });
+  expect(keysIn((JSON.parse((await poll).text) as { events: Line[] }).events)).toEqual(['b']);
+});
+
+test('an EventSource that connects during an outage gets the event end with its cursor', async () => {
+  proxied = await ProxiedNode.start({ client: { timeoutMs: 100 } });
+  proxied.link.isDown = true;
+  expect(await proxied.call('GET /watch?since=7', { headers: { accept: 'text/event-stream' } })).toMatchObject({
+    status: 200,
+    text: 'event: end\ndata: {"revision":7,"reason":"NO_LEADER"}\n\n',
+  });
+});

@@ -56,6 +56,7 @@ test('a refusal does not hide that an earlier attempt may have been applied', as
   expect(await proxied.call('PUT /key/a', { body: '1' })).toMatchObject({
     status: 401,
     headers: { 'www-authenticate': 'Bearer' },
+    text: expect.stringContaining('Give it one with --token-file. Nothing was changed.'),
   });
 });
 
@@ -87,6 +88,27 @@ test('a wait for a lock keeps its position when its connection breaks, and repor
   expect(grant.waitedMs).toBeLessThan(performance.now() - startMs);
   await proxied.call(`DELETE /lock/l?fence=${grant.fence}`);
   expect((await second).fence).toBeGreaterThan(grant.fence);
+});
+
+test('a wait for a lock outlasts an outage that is longer than its timeout', async () => {
+  proxied = await ProxiedNode.start();
+  const { link } = proxied;
+  const { fence } = await proxied.direct<{ fence: number }>('POST /lock/l', { ttl: '1h' });
+  const wait = proxied.call('POST /lock/l?wait=10m&timeout=500ms', forAnHour);
+  await waiters(1);
+  link.isDown = true;
+  link.cut();
+  expect(await proxied.call('GET /key/a?timeout=1s')).toMatchObject({ status: 503 });
+  await proxied.direct(`DELETE /lock/l?fence=${fence}`);
+  link.isDown = false;
+  expect(await wait).toMatchObject({ status: 200 });
+});
+
+test('a wait that ends in an outage says that the lock may have been granted', async () => {
+  proxied = await ProxiedNode.start();
+  await proxied.call('PUT /key/clock', { body: '1' });
+  void proxied.link.lose('"fence"', () => proxied.link.server.close());
+  expect(await proxied.call('POST /lock/l?wait=4s&timeout=500ms', forAnHour)).toMatchObject({ status: 504 });
 });
 
 test('a long wait consists of pieces with one idempotency key', async () => {
