@@ -74,9 +74,11 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
           process.stderr.write(`No node is responding: ${[...failed].join(', ')}. Retrying.\n`);
         }
       }
-      if (status !== null && failed.size === endpoints.split(',').length) {
+      if (status !== null) {
+        if (failed.size === endpoints.split(',').length) {
+          process.stderr.write(`${endpoint} is responding again.\n`);
+        }
         failed.clear();
-        process.stderr.write(`${endpoint} is responding again.\n`);
       }
     },
     token,

@@ -6,6 +6,8 @@ import { Forwarder } from '../../../client/src/forwarding/forwarder.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
+import { completed, defaultEndpoints } from '../connection.js';
+import type { ConnectionOptions } from '../connection.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { proxyHelp } from '../help/other-programs.js';
 import { printable } from '../output/escape.js';
@@ -32,8 +34,9 @@ export function addProxyCommand(program: Command): void {
     );
 }
 
-async function serve({ client, options, interruption }: Context<ProxyFlags>): Promise<void> {
+async function serve({ client, options, interruption }: Context<ProxyFlags & ConnectionOptions>): Promise<void> {
   const address = listenAddressOf(options.listen);
+  refuseLoop(address, completed(options).endpoints ?? defaultEndpoints);
   const interrupted = once(interruption(), 'abort');
   const server = new ProxyServer(new Forwarder(client));
   await server.listen(address);
@@ -42,6 +45,23 @@ async function serve({ client, options, interruption }: Context<ProxyFlags>): Pr
   await server.stop();
   // A signal is the only way to stop it, so that is no failure.
   process.exitCode = exitCodes.done;
+}
+
+/** That happens easily if `RAFTDB_ENDPOINTS` names the proxy for the other programs of the machine. */
+function refuseLoop(address: ListenAddress, endpoints: string): void {
+  const named = endpoints.split(',').map(
+    (each) =>
+      `http://${each
+        .trim()
+        .replace(/^http:\/\/|\/$/gi, '')
+        .replace(/^localhost:/i, '127.0.0.1:')}`,
+  );
+  if (named.includes(textOf(address))) {
+    throw new CommandFailure(
+      '--endpoints names the proxy itself. Pass the addresses of the nodes.',
+      exitCodes.wrongUse,
+    );
+  }
 }
 
 async function check(address: ListenAddress): Promise<void> {

@@ -102,14 +102,15 @@ Who may call it:
   All callers use the proxy's token, so they share its permissions, leases, idempotency keys and
   rate limits. Every user of the machine can reach a loopback address. A Unix socket has mode 0600,
   and replaces the one of a proxy that has crashed. The proxy refuses browsers, a Host header that
-  is not localhost or a loopback address, an Authorization header, and paths with . or .. as a
-  segment. Use such a key in a transaction.
+  is not localhost or a loopback address, an Authorization header, and paths with . or .. between
+  slashes or backslashes. Use such a key in a transaction.
 
 Requests:
-  The proxy retries for --timeout, or for a second longer than the request's own timeout, plus its
-  wait. It adds an Idempotency-Key and a Raftdb-Expiry to each write that has none, and never
-  redirects. A write that it gives up on gets 504 OUTCOME_UNKNOWN if it may have been applied. If
-  no node was reached, the response is 503 NO_LEADER. The proxy has no cache.
+  The proxy retries for --timeout, or for a second longer than the request's own timeout. Once it
+  has reached a node, it also waits out an outage for as long as the request's wait lasts. It adds
+  an Idempotency-Key and a Raftdb-Expiry to each write that has none, and never redirects. A write
+  that it gives up on gets 504 OUTCOME_UNKNOWN if it may have been applied. If no node was reached,
+  the response is 503 NO_LEADER. The proxy has no cache.
 
 Locks:
   The caller renews and releases its locks. If it disconnects before it has the response, or that
@@ -120,8 +121,9 @@ Locks:
 Watches:
   A stream continues at another node, for however long an outage lasts. Heartbeats continue
   meanwhile, but progress events do not. After a restore, in a rebuilt cluster or behind the
-  history, the stream gets the event gone. It gets the event end if the token is refused, if the
-  proxy stops, or if a node fails in the middle of a revision or initial state of more than 16 MiB.
+  history, the stream gets the event gone. It gets the event end if the proxy stops, if a node
+  fails in the middle of a revision or initial state of more than 16 MiB, or if the token is
+  refused. The proxy first waits 30 seconds for a new one in --token-file.
 
 Limits:
   A body can have up to 32 MiB, if the nodes accept that, and must arrive within 30 seconds. Beyond

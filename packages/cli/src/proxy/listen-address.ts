@@ -49,9 +49,18 @@ export async function listen(server: Server, address: ListenAddress): Promise<vo
     process.umask(umask);
     await once(server, 'listening');
   } catch (error) {
-    const remedy = codeOf(error) === 'EADDRINUSE' ? 'It is in use. Choose another with --listen.' : messageOf(error);
+    const remedy = remedyOf(error, address);
     throw new CommandFailure(`Cannot listen on ${textOf(address)}. ${remedy}`);
   }
+}
+
+function remedyOf(error: unknown, address: ListenAddress): string {
+  if (codeOf(error) === 'EADDRINUSE') {
+    return `It is in use${'path' in address ? ', or another file has that name' : ''}. Choose another with --listen.`;
+  }
+  // Node reports a missing directory as a missing permission.
+  const isDirectoryAtFault = codeOf(error) === 'EACCES' && 'path' in address;
+  return isDirectoryAtFault ? 'Its directory must exist, and be writable for this user.' : messageOf(error);
 }
 
 function socketAt(path: string): ListenAddress {

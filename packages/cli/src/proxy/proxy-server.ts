@@ -10,7 +10,7 @@ import type { BodyLimits, Caller } from './bodies.js';
 import { admit } from './guard.js';
 import { listen } from './listen-address.js';
 import type { ListenAddress } from './listen-address.js';
-import { Refusal } from './refusal.js';
+import { Refusal, withProxyRemedy } from './refusal.js';
 
 export interface ProxyLimits extends BodyLimits {
   /** Twice as many connections may be open, so that further requests still get a response. */
@@ -144,13 +144,15 @@ export class ProxyServer {
     }
     const body = await this.bodies.read(caller);
     // Only the body of an error tells the client whether to retry.
-    return this.forwarder.forward({
-      method: method === 'HEAD' ? 'GET' : (method as Method),
-      target,
-      headers,
-      body,
-      signal,
-    });
+    return this.forwarder
+      .forward({
+        method: method === 'HEAD' ? 'GET' : (method as Method),
+        target,
+        headers,
+        body,
+        signal,
+      })
+      .then(withProxyRemedy);
   }
 
   /** Stays silent if the caller would take the error for the response to an earlier request, which may take effect. */

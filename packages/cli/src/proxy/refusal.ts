@@ -4,6 +4,26 @@ import type { ProblemCode } from '../../../../src/api/problems.js';
 import { hasCode, RaftdbError } from '../../../client/src/errors.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import { failureOf } from '../exit-codes.js';
+import { inCommands } from '../server-texts.js';
+
+/** Remedies that a node addresses to its client. The proxy's caller cannot follow them. */
+const remedies: readonly (readonly [ofNode: RegExp, ofProxy: string])[] = [
+  [/Send a token that is valid, .*? token file\./, 'The proxy has no valid token. Give it one with --token-file.'],
+  [
+    /This port requires HTTPS\. .*? http:\/\/\./,
+    'The nodes require HTTPS. Start the proxy with --cacert, or with https:// endpoints.',
+  ],
+];
+
+/** Points to the proxy's own flags if those are the cause of a node's refusal. */
+export function withProxyRemedy(response: ForwardedResponse): ForwardedResponse {
+  const { status, body } = response;
+  if ((status !== 400 && status !== 401) || !(body instanceof Uint8Array)) {
+    return response;
+  }
+  const text = remedies.reduce((changed, remedy) => changed.replace(...remedy), Buffer.from(body).toString());
+  return { ...response, body: Buffer.from(text) };
+}
 
 /** An error response that the proxy makes itself. */
 export class Refusal extends Error {
@@ -25,7 +45,10 @@ export class Refusal extends Error {
       return new Refusal('INTERNAL', `The proxy has failed, and a write may have happened: ${message}`);
     }
     if (error.mayHaveHappened) {
-      return new Refusal('OUTCOME_UNKNOWN', `The write may or may not be applied, now or later. ${message}`);
+      return new Refusal(
+        'OUTCOME_UNKNOWN',
+        `The write may or may not be applied, now or later. ${inCommands(error.message)}`,
+      );
     }
     return hasCode(error, 'SHUTTING_DOWN')
       ? new Refusal('SHUTTING_DOWN', `${message} Nothing was changed.`)

@@ -75,6 +75,15 @@ it('listens on a private Unix socket, which it takes over after a crash but not 
   expect(existsSync(socketPath)).toBe(false);
 });
 
+it('refuses to be its own endpoint, and names a missing directory', async () => {
+  const [port = 0] = await freePorts(1);
+  expect(await run('--listen', `127.0.0.1:${port}`, '--endpoints', `localhost:${port}`)).toMatchObject({
+    code: 2,
+    errors: expect.stringContaining('names the proxy itself'),
+  });
+  expect((await run('--listen', 'unix:missing/p.sock')).errors).toContain('Its directory must exist');
+});
+
 it('leaves a file alone that is in the way of its socket', async () => {
   expect(await run('--listen', 'unix:token')).toMatchObject({ code: 1 });
   expect(readFileSync(join(folder, 'token'), 'utf8')).toBe(node.root);

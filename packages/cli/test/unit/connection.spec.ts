@@ -144,3 +144,19 @@ it.each<[Record<string, string>, ConnectionOptions, string]>([
   set(variables);
   expect(connectionFlags({ options }).join(' ')).toBe(flags);
 });
+
+it('reports no outage if the nodes fail one after another', () => {
+  set({});
+  const written = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const { onAttempt } = clientOptions({ endpoints: 'a,b' });
+  for (const [endpoint, status] of [
+    ['a', null],
+    ['b', 200],
+    ['b', null],
+    ['a', 200],
+  ] as const) {
+    onAttempt?.({ method: 'GET', route: 'watch', endpoint, attempt: 1, status, code: null, ms: 0 });
+  }
+  expect(written.mock.calls).toEqual([]);
+  written.mockRestore();
+});
