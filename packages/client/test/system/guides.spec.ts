@@ -140,13 +140,18 @@ describeIf(hasProgram('curl') && hasProgram('python3'))('with TLS and the token 
     expect(output).toMatch(/stop concealing.*production\/flags/s);
   });
 
-  it('the configuration reaches Nest and Python', async () => {
+  it('the configuration reaches Nest, and Python through the proxy', async () => {
     await startReplicas('configuration', 1, application);
     await shell(`${asAdmin}raftctl config set production/flags discount.percent 30 --json`);
     await untilPrints('curl localhost:3000/price', /"price":70/);
-    const program = blocksOf(pageOf('patterns'), { language: 'python' }).join();
-    await save('read.py', program.replace('https://host-01:8091', secure.url));
-    expect(await shell("no_proxy='*' python3 read.py")).toBe("{'discount': {'percent': 30}}\n");
+    const [port = 0] = await freePorts(1);
+    const args = [resolve('packages/cli/dist/raftctl.js'), 'proxy', '--listen', `127.0.0.1:${port}`];
+    const child = spawn(process.execPath, args, { cwd: folder, env: application });
+    replicas.push({ child, exit: once(child, 'exit') });
+    await once(child.stderr, 'data');
+    const read = `print(Store("http://127.0.0.1:${port}").call("GET", "/key/production/flags"))`;
+    await save('read.py', `${readPage('examples/python/raftdb.py')}${read}`);
+    expect(await shell('python3 read.py')).toBe("{'production/flags': {'discount': {'percent': 30}}}\n");
   });
 
   it('the job runs', async () => {
