@@ -57,7 +57,9 @@ export class PostgresStandby {
     await rm(primaryData, { recursive: true });
     await rename(this.data, primaryData);
     await this.primary.resume();
-    await this.primary.query('SELECT pg_promote()');
+    // A statement that waits for the promotion holds a snapshot, which can block the replay that it is waiting for.
+    await this.primary.query('SELECT pg_promote(wait => false)');
+    await until(async () => (await this.primary.query('SELECT 1 WHERE NOT pg_is_in_recovery()')).length > 0);
     await this.rebuild();
   }
 
