@@ -57,6 +57,7 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
   if (hasTls && token !== undefined) {
     refusePlainHttp(endpoints);
   }
+  const endpointCount = endpoints.split(',').length;
   const failed = new Set<string>();
   let wasLimited = false;
   return {
@@ -70,12 +71,12 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
       // A single node that is down is no news: another one answers.
       if (status === null && code !== 'INVALID_PARAMETER' && !failed.has(endpoint) && interrupted?.aborted !== true) {
         failed.add(endpoint);
-        if (failed.size === endpoints.split(',').length) {
+        if (failed.size === endpointCount) {
           process.stderr.write(`No node is responding: ${[...failed].join(', ')}. Retrying.\n`);
         }
       }
       if (status !== null) {
-        if (failed.size === endpoints.split(',').length) {
+        if (failed.size === endpointCount) {
           process.stderr.write(`${endpoint} is responding again.\n`);
         }
         failed.clear();

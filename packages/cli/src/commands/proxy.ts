@@ -11,7 +11,7 @@ import type { ConnectionOptions } from '../connection.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { proxyHelp } from '../help/other-programs.js';
 import { printable } from '../output/escape.js';
-import { listenAddressOf, textOf } from '../proxy/listen-address.js';
+import { listenAddressOf, refuseLoop, textOf } from '../proxy/listen-address.js';
 import type { ListenAddress } from '../proxy/listen-address.js';
 import { ProxyServer } from '../proxy/proxy-server.js';
 
@@ -45,23 +45,6 @@ async function serve({ client, options, interruption }: Context<ProxyFlags & Con
   await server.stop();
   // A signal is the only way to stop it, so that is no failure.
   process.exitCode = exitCodes.done;
-}
-
-/** That happens easily if `RAFTDB_ENDPOINTS` names the proxy for the other programs of the machine. */
-function refuseLoop(address: ListenAddress, endpoints: string): void {
-  const named = endpoints.split(',').map(
-    (each) =>
-      `http://${each
-        .trim()
-        .replace(/^http:\/\/|\/$/gi, '')
-        .replace(/^localhost:/i, '127.0.0.1:')}`,
-  );
-  if (named.includes(textOf(address))) {
-    throw new CommandFailure(
-      '--endpoints names the proxy itself. Pass the addresses of the nodes.',
-      exitCodes.wrongUse,
-    );
-  }
 }
 
 async function check(address: ListenAddress): Promise<void> {

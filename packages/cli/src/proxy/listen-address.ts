@@ -18,14 +18,21 @@ export function listenAddressOf(text: string): ListenAddress {
   if (path !== undefined) {
     return socketAt(path);
   }
-  const address = parseAddress(text.replace(/^http:\/\/(.*?)\/?$/i, '$1'));
-  if (address === null || !isLoopback(address.host)) {
+  const address = loopbackAddressOf(text);
+  if (address === null) {
     throw wrongUse(
       '--listen takes a loopback address such as 127.0.0.1:8090, or unix:PATH. Whoever reaches the proxy can use its token.',
     );
   }
-  // A name could resolve to anything.
-  return /^localhost/i.test(address.host) ? { ...address, host: '127.0.0.1' } : address;
+  return address;
+}
+
+/** A proxy easily becomes its own endpoint if `RAFTDB_ENDPOINTS` names it for the other programs of the machine. @throws CommandFailure. */
+export function refuseLoop(address: ListenAddress, endpoints: string): void {
+  const named = endpoints.split(',').map((each) => loopbackAddressOf(each.trim().replace(/\/$/, '')));
+  if (named.some((each) => each !== null && textOf(each) === textOf(address))) {
+    throw wrongUse('--endpoints names the proxy itself. Pass the addresses of the nodes.');
+  }
 }
 
 /** @param host - As `parseAddress` returns it. */
@@ -49,9 +56,18 @@ export async function listen(server: Server, address: ListenAddress): Promise<vo
     process.umask(umask);
     await once(server, 'listening');
   } catch (error) {
-    const remedy = remedyOf(error, address);
-    throw new CommandFailure(`Cannot listen on ${textOf(address)}. ${remedy}`);
+    throw new CommandFailure(`Cannot listen on ${textOf(address)}. ${remedyOf(error, address)}`);
   }
+}
+
+/** Null for any other address. */
+function loopbackAddressOf(text: string): Address | null {
+  const address = parseAddress(text.replace(/^http:\/\/(.*?)\/?$/i, '$1'));
+  if (address === null || !isLoopback(address.host)) {
+    return null;
+  }
+  // A name could resolve to anything.
+  return /^localhost/i.test(address.host) ? { ...address, host: '127.0.0.1' } : address;
 }
 
 function remedyOf(error: unknown, address: ListenAddress): string {
