@@ -79,11 +79,10 @@ export class ResumingWatch {
     const revision = Number(call.headers['last-event-id'] ?? target.only('since')) || 0;
     const { code } = error as RaftdbError;
     const reason = hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER') ? 'NO_LEADER' : code;
-    const text = this.format({ name: 'end', id: null, data: JSON.stringify({ revision, reason }) });
     return {
       status: 200,
       headers: { 'content-type': 'text/event-stream; charset=utf-8' },
-      body: new TextEncoder().encode(text),
+      body: new TextEncoder().encode(this.endEvent(revision, reason)),
     };
   }
 
@@ -97,7 +96,7 @@ export class ResumingWatch {
       if (this.headers === null || !(error instanceof RaftdbError)) {
         throw error;
       }
-      yield this.format({ name: 'end', id: null, data: `{"revision":${this.cursor ?? 0},"reason":"${error.code}"}` });
+      yield this.endEvent(Number(this.cursor ?? 0), error.code);
     }
   }
 
@@ -170,6 +169,10 @@ export class ResumingWatch {
     const before = this.holder;
     this.holder = data.slice(data.indexOf('"holder"'));
     return this.holder === before;
+  }
+
+  private endEvent(revision: number, reason: string): string {
+    return this.format({ name: 'end', id: null, data: JSON.stringify({ revision, reason }) });
   }
 
   private format({ name, id, data }: NodeEvent): string {
