@@ -13,6 +13,8 @@ const notes: Readonly<Partial<Record<ProblemCode, string>>> = {
   REQUEST_TIMEOUT: 'The request arrived too slowly.',
   CONFLICT: "The cluster's state prevents the change.",
   EXPIRY_REJECTED: 'The [expiry](retries.md#late-requests) has passed or cannot be used.',
+  OUT_OF_RANGE: 'An [increment](api.md#increments) would break a bound.',
+  NOT_AN_INTEGER: 'The key cannot be [incremented](api.md#increments).',
   REVISION_GONE: 'The revision precedes the [history](api.md#earlier-revisions).',
   LOCK_LOST: 'The [fence](locks.md#use-the-fence) is outdated.',
   VALUE_TOO_LARGE: sizeLimit,

@@ -51,6 +51,11 @@ export interface Written {
   readonly revision: number;
 }
 
+export interface Incremented extends Written {
+  /** The sum. */
+  readonly value: number;
+}
+
 export interface Deleted extends Written {
   /** How many keys there were. */
   readonly deleted: number;

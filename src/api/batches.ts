@@ -8,6 +8,7 @@ export interface BatchResult {
   readonly status: number;
   readonly revision?: number;
   readonly deleted?: number;
+  readonly value?: number;
   readonly item?: Item;
   readonly code?: string;
   readonly detail?: string;

@@ -40,6 +40,8 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   NOT_WANTED: { title: 'Node outside the configured cluster size', retryAfter: [5] },
   RESTORE_SUPERSEDED: { title: 'Restore superseded' },
   EXPIRY_REJECTED: { title: 'Request expiry rejected' },
+  OUT_OF_RANGE: { title: 'Sum out of range' },
+  NOT_AN_INTEGER: { title: 'Value is not an integer' },
   REVISION_GONE: { title: 'Revision compacted' },
   CONDITION_FAILED: { title: 'Precondition failed' },
   LOCK_LOST: { title: 'Lock lost' },

@@ -21,7 +21,7 @@ export interface SchemaViolation {
   readonly path: string;
   /** The name that is unknown, invalid or missing in the object at `path`. */
   readonly member?: string;
-  /** The keyword, such as `maximum`. `limit` if the value could not be checked. `application` if `publishSchema` has found it. */
+  /** The keyword, such as `maximum`. `limit` if the value could not be checked, and `increment` for a sum. `application` if `publishSchema` has found it. */
   readonly rule: string;
   /** Such as `must be integer`. */
   readonly message: string;

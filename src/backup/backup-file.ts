@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ByteWriter } from '../lib/bytes.js';
-import { schemaBlock, schemaLevel, writeToken } from '../state-machine/index.js';
+import { schemaBlock, schemaLevel, tokenBackupLevel, writeToken } from '../state-machine/index.js';
 import type { BackupContents, Token } from '../state-machine/index.js';
 
 /*
@@ -39,7 +39,7 @@ export interface BackupHeader {
   /** Of the store when it was made. */
   readonly revision: number;
   readonly keyCount: number;
-  /** Of the store when it was made. Without tokens, at most {@link backupLevelMax}. */
+  /** Of the store when it was made. At most {@link backupLevelMax}, or `tokenBackupLevel` with tokens. */
   readonly level: number;
   /** For people: milliseconds since 1970 by the clock of the node that made it. */
   readonly createdMs: number;
@@ -74,7 +74,7 @@ export async function* backupPieces(
   yield pass(Uint8Array.of(...backupMagic, backupFormats[format]));
   const header = new ByteWriter().text(origin.clusterId).u53(revision).u53(keyCount).u53(origin.createdMs);
   if (format !== 'plain') {
-    header.u53(tokens === undefined ? Math.min(level, backupLevelMax) : level);
+    header.u53(Math.min(level, tokens === undefined ? backupLevelMax : tokenBackupLevel));
   }
   if (tokens !== undefined) {
     header.u8(Number(tokens.areRequired)).u32(tokens.all.length);

@@ -16,6 +16,7 @@ import { ConsoleController } from './routes/console/console.controller.js';
 import { DiscoveryController } from './routes/discovery/discovery.controller.js';
 import { HealthController } from './routes/health/health.controller.js';
 import { BatchController } from './routes/kv/batch.controller.js';
+import { IncrementController } from './routes/kv/increment.controller.js';
 import { KeyController } from './routes/kv/key.controller.js';
 import { ReadHeaders } from './routes/kv/read-headers.js';
 import { ClusterIdentity } from './routes/shared/cluster-identity.js';
@@ -37,6 +38,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     FrontPageController,
     ConsoleController,
     KeyController,
+    IncrementController,
     TxnController,
     BatchController,
     LeaseController,

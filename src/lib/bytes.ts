@@ -209,6 +209,11 @@ export class ByteWriter {
     return this;
   }
 
+  /** A safe integer of either sign, in 8 bytes of two's complement. */
+  i53(value: number): this {
+    return this.u32(Math.floor(value / TWO_TO_32) >>> 0).u32(value >>> 0);
+  }
+
   /** The bytes as they are, without their length. */
   raw(bytes: Uint8Array): this {
     this.reserve(bytes.length);
@@ -319,6 +324,14 @@ export class ByteReader {
     const value = getU32(this.bytes, start) * TWO_TO_32 + getU32(this.bytes, start + 4);
     if (!Number.isSafeInteger(value)) {
       throw new MalformedBytesError('a number is above 2^53 - 1');
+    }
+    return value;
+  }
+
+  i53(): number {
+    const value = (this.u32() | 0) * TWO_TO_32 + this.u32();
+    if (!Number.isSafeInteger(value)) {
+      throw new MalformedBytesError('a number is not a safe integer');
     }
     return value;
   }

@@ -9,6 +9,7 @@ export {
   credentialsLevel,
   expiryLevel,
   historyLevel,
+  incrementLevel,
   keptLifetimeLevel,
   leaseLevel,
   levelMax,
@@ -25,7 +26,7 @@ export type { Binding, RequiredPermission, AuthCommand, AuthRefusal, Rule, Token
 export { schemaBytesMax, schemasBytesMax, schemasMax } from './commands/schemas.js';
 export type { Schema, SchemaCheck, SchemaCommand } from './commands/schemas.js';
 export type { SchemaTable } from './schemas/schema-table.js';
-export { writtenValues } from './commands/written-values.js';
+export { incrementedKeys, writtenValues } from './commands/written-values.js';
 export type { WrittenValue } from './commands/written-values.js';
 export { lockPermission, requiredPermissions } from './commands/required-permissions.js';
 export type { AccessRefusal } from './auth/auth.js';
@@ -43,6 +44,7 @@ export type {
   Fence,
   HistoryCommand,
   Idempotency,
+  IncrementCommand,
   LeaseCommand,
   LevelCommand,
   LockCommand,
@@ -55,11 +57,11 @@ export type {
 } from './commands/commands.js';
 export type { Value } from './commands/values.js';
 export type { LeaseId, Lifetime, PutLifetime } from './commands/lifetimes.js';
-export { hasBytes, keepsLifetime, needsLeases } from './commands/transactions.js';
+export { hasBytes, hasIncrement, keepsLifetime, needsLeases, operationsOf } from './commands/transactions.js';
 export { readBatchResults } from './commands/batch-results.js';
 export type { BatchResult } from './commands/batch-results.js';
 export { conflictOf } from './commands/transaction-conflicts.js';
-export type { Operation, Transaction, TransactionCondition } from './commands/transactions.js';
+export type { Increment, Operation, Transaction, TransactionCondition } from './commands/transactions.js';
 export type {
   CommandResult,
   DeletionReason,
@@ -72,7 +74,7 @@ export type {
   StoredValue,
 } from './commands/results.js';
 export { handleResult } from './commands/result-handlers.js';
-export type { Result, ResultHandlers, ResultKindOf, ResultOf } from './commands/result-handlers.js';
+export type { IncrementRefusal, Result, ResultHandlers, ResultKindOf, ResultOf } from './commands/result-handlers.js';
 export { decodeCommand, encodeCommand } from './commands/command-codec.js';
 export type { CurrentView, FolderResult, FollowedChange, LockHolder, PastView } from './keyspace/index.js';
 export { RecordReader } from './keyspace/index.js';

@@ -76,7 +76,7 @@ export class State implements LogContext {
     this.leases = leases;
     this.auth = auth;
     this.locks = locks;
-    this.kv = new Kv({ keyspace, quota, leases, locks });
+    this.kv = new Kv({ keyspace, quota, leases, auth, locks });
     this.restore = new Restore(this, { keyspace, quota, schemas, leases });
   }
 

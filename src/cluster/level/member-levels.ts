@@ -8,6 +8,7 @@ const releases = [
   { firstLevel: 6, version: '0.4.0' },
   { firstLevel: 7, version: '0.5.0' },
   { firstLevel: 8, version: '0.6.0' },
+  { firstLevel: 9, version: '0.8.0' },
 ];
 
 /** What a node knows about the levels that the members' versions support. */

@@ -9,7 +9,9 @@ export const violationSchema = z
       .string()
       .optional()
       .meta({ description: 'The name that is unknown, invalid or missing in the object at `path`.' }),
-    rule: z.string().meta({ description: 'The keyword, or `limit` if the value could not be validated.' }),
+    rule: z
+      .string()
+      .meta({ description: 'The keyword. `limit` if the value could not be validated, and `increment` for a sum.' }),
     message: z.string(),
     scope: z.object({ key: z.string().optional(), prefix: z.string().optional() }),
   })
@@ -37,6 +39,7 @@ export const problemSchema = z
       .optional()
       .meta({ description: 'With `FORBIDDEN`: the permission that the token lacks.' }),
     violation: violationSchema.optional(),
+    value: z.int().optional().meta({ description: 'With `OUT_OF_RANGE`: the current value of the key.' }),
     revision: z.int().optional().meta({ description: 'With `REVISION_GONE`: the current revision.' }),
     oldest: z.int().optional().meta({ description: 'With `REVISION_GONE`: the oldest readable revision.' }),
     checks: z

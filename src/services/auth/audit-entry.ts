@@ -21,8 +21,9 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
           command.entries.length,
         ),
       };
+    case 'increment':
     case 'delete':
-      return { action: 'delete', on: { key: command.key } };
+      return { action: command.kind, on: { key: command.key } };
     case 'deletePrefix':
       return { action: 'delete', on: { prefix: command.prefix } };
     case 'transaction':
@@ -86,6 +87,7 @@ function writesOf({ then, else: otherwise }: Transaction): string[] {
   return [...then, ...otherwise].flatMap((operation: Operation) => {
     switch (operation.op) {
       case 'put':
+      case 'increment':
       case 'delete':
         return [operation.key];
       case 'deletePrefix':
@@ -103,6 +105,7 @@ function writesOf({ then, else: otherwise }: Transaction): string[] {
 function outcomeOf(result: CommandResult | BatchResult): string {
   switch (result.kind) {
     case 'written':
+    case 'incremented':
     case 'deleted':
     case 'transaction':
     case 'leased':

@@ -23,6 +23,7 @@ export function overloadsLegacyCheck(transaction: Transaction): boolean {
 function costOf(operation: Operation, copies: Copies): number {
   switch (operation.op) {
     case 'put':
+    case 'increment':
     case 'delete':
       return scanCost(operation.key, copies);
     case 'deletePrefix':

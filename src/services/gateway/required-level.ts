@@ -4,7 +4,9 @@ import {
   bindingLevel,
   bytesLevel,
   hasBytes,
+  hasIncrement,
   historyLevel,
+  incrementLevel,
   isKept,
   keepsLifetime,
   keptLifetimeLevel,
@@ -50,6 +52,7 @@ const fixedLevels = {
   lease: leaseLevel,
   quota: quotaLevel,
   schema: schemaLevel,
+  increment: incrementLevel,
 };
 
 function putLevel({ isBytes, lifetime }: PutCommand): number {
@@ -63,6 +66,9 @@ function putLevel({ isBytes, lifetime }: PutCommand): number {
 }
 
 function transactionLevel(transaction: Transaction): number {
+  if (hasIncrement(transaction)) {
+    return incrementLevel;
+  }
   if (keepsLifetime(transaction)) {
     return keptLifetimeLevel;
   }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
 import { assert } from '../../lib/assert.js';
 import { batchLevel, KeyValueStore, requiredPermissions, readBatchResults } from '../../state-machine/index.js';
-import type { BatchCommand, BatchResult, BatchWrite, Idempotency } from '../../state-machine/index.js';
+import type { BatchCommand, BatchResult, BatchWrite, Idempotency, Result } from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { RequestContext } from '../context/request-context.js';
@@ -17,10 +17,11 @@ import { requiredLevel } from '../gateway/required-level.js';
 import { ClientLimits } from '../limits/client-limits.js';
 import { violationProblem } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
+import { incrementProblem } from './increment-problem.js';
 import type { WriteResult } from './key.service.js';
 
 /** Null: the attempt that took effect left this write out. */
-export type WriteOutcome = WriteResult | Problem | null;
+export type WriteOutcome = WriteResult | Result<'incremented'> | Problem | null;
 
 interface BatchSummary {
   /** Of the operations that are not skipped, and of the writes among them. */
@@ -109,7 +110,7 @@ export class BatchService {
     applied: Promise<ReadonlyMap<number, BatchResult>>,
   ): Promise<unknown> {
     const described = describeCommand(write.command);
-    assert(described !== null, 'puts and deletes are audited');
+    assert(described !== null, 'the writes of a batch are audited');
     const endOfWrite = (results: ReadonlyMap<number, BatchResult>): ReturnType<typeof endOf> => {
       const result = results.get(write.position);
       return result === undefined ? { outcome: 'SKIPPED' } : endOf(result);
@@ -130,8 +131,12 @@ function outcomeOf(
   switch (result.kind) {
     case 'written':
     case 'deleted':
+    case 'incremented':
     case 'conditionFailed':
       return result;
+    case 'outOfRange':
+    case 'notAnInteger':
+      return incrementProblem(result, write.command);
     case 'schemaViolation':
       return violationProblem(violations?.get(write.position));
     case 'forbidden': {

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { Count, DeletionPage } from '../../api/answers.js';
+import type { Count, DeletionPage, Incremented } from '../../api/answers.js';
 import { assert } from '../../lib/assert.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
 import type {
@@ -8,6 +8,8 @@ import type {
   DeleteCommand,
   DeletePrefixCommand,
   FolderResult,
+  Increment,
+  IncrementRefusal,
   KeyChanges,
   Lifetime,
   RequiredPermission,
@@ -25,7 +27,8 @@ import { Gateway } from '../gateway/gateway.js';
 import type { Handlers, WriteOptions } from '../gateway/gateway.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
-import { revisionGone } from '../gateway/refusals.js';
+import { refuseWith, revisionGone } from '../gateway/refusals.js';
+import { incrementProblem } from './increment-problem.js';
 
 /** Ends a page before the keys and values in it are longer than this, in bytes: a response is made in memory. */
 const pageBytesMax = 8 * 1024 * 1024;
@@ -185,6 +188,16 @@ export class KeyService {
       context,
       { kind: 'put', entries, condition: options.precondition?.asCondition ?? null, lifetime, isBytes },
       options,
+    );
+  }
+
+  increment(context: RequestContext, increment: Increment, { idempotency, fence }: WriteOptions): Promise<Incremented> {
+    const command = { kind: 'increment', ...increment } as const;
+    const refuse = refuseWith((refusal: IncrementRefusal) => incrementProblem(refusal, command));
+    return this.gateway.propose(
+      context,
+      { command, idempotency, fence },
+      { incremented: ({ value, revision }) => ({ value, revision }), outOfRange: refuse, notAnInteger: refuse },
     );
   }
 

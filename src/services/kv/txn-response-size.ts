@@ -25,6 +25,7 @@ export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyV
         return transactionReadBytesMax;
       case 'txn':
         return largerBranch(operation);
+      case 'increment':
       case 'delete':
       case 'deletePrefix':
         return 0;

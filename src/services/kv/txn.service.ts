@@ -1,12 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { transactionReadBytesMax } from '../../lib/limits.js';
-import { KeyValueStore } from '../../state-machine/index.js';
-import type { Result, Transaction } from '../../state-machine/index.js';
+import { KeyValueStore, operationsOf } from '../../state-machine/index.js';
+import type { IncrementRefusal, Result, Transaction } from '../../state-machine/index.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { WriteOptions } from '../gateway/gateway.js';
 import { refuseWith } from '../gateway/refusals.js';
+import { incrementProblem } from './increment-problem.js';
 import { expectedResponseBytes } from './txn-response-size.js';
 
 /** Runs transactions. */
@@ -25,9 +26,14 @@ export class TxnService {
   /** @throws Problem, ConsensusError. */
   run(context: RequestContext, transaction: Transaction, options: WriteOptions): Promise<Result<'transaction'>> {
     const proposal = { ...options, command: { kind: 'transaction' as const, ...transaction } };
+    const refuse = refuseWith((refusal: IncrementRefusal) =>
+      incrementProblem(refusal, operationsOf(transaction)[refusal.operation]),
+    );
     return this.gateway.propose(context, proposal, {
       transaction: (result) => result,
       transactionTooLarge: refuseWith(tooLargeProblem),
+      outOfRange: refuse,
+      notAnInteger: refuse,
     });
   }
 }

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SchemaViolation } from '../../api/schemas.js';
-import { writtenValues } from '../../state-machine/index.js';
+import { incrementedKeys, writtenValues } from '../../state-machine/index.js';
 import type { Command, Idempotency, Schema, SchemaTable, WrittenValue } from '../../state-machine/index.js';
 import { Deadline } from '../context/request-context.js';
 import type { RequestContext } from '../context/request-context.js';
@@ -35,7 +35,7 @@ export async function violationsOf(
     deadline,
   }: { readonly validator: Validator; readonly table: SchemaTable; readonly deadline: Deadline },
 ): Promise<Violations> {
-  const violations = new Map<number, SchemaViolation>();
+  const violations = incrementViolations(command, table);
   const check = async ([schema, values]: [Schema, WrittenValue[]]): Promise<void> => {
     const found = await validator.check(schema, values, deadline);
     for (const [index, { position }] of values.entries()) {
@@ -70,6 +70,19 @@ export function violationProblem(violation: SchemaViolation | undefined): Proble
   const schema = 'key' in scope ? 'its schema' : `the schema for ${JSON.stringify(scope.prefix)}`;
   const detail = `${subject} ${message} (rule "${rule}" of ${schema}). Nothing was changed.`;
   return new Problem('SCHEMA_VIOLATION', detail, { members: { violation } });
+}
+
+/** No node knows a sum in time to validate it, so an increment breaks every schema. */
+function incrementViolations(command: Command, table: SchemaTable): Map<number, SchemaViolation> {
+  const violations = new Map<number, SchemaViolation>();
+  for (const { key, position } of incrementedKeys(command)) {
+    const scope = table.covering(key)[0]?.scope;
+    if (scope !== undefined && !violations.has(position)) {
+      const message = 'cannot be incremented under a schema, so read it and write the sum with a condition';
+      violations.set(position, { key, path: '', rule: 'increment', message, scope });
+    }
+  }
+  return violations;
 }
 
 function* partsOf(command: Command, table: SchemaTable): Generator<Part, void> {

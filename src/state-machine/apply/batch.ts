@@ -50,5 +50,12 @@ function refusalOf(
 }
 
 function execute({ kv }: State, mutation: Mutation, { command }: BatchWrite): BatchResult {
-  return command.kind === 'put' ? kv.put(mutation, command) : kv.delete(mutation, command);
+  switch (command.kind) {
+    case 'put':
+      return kv.put(mutation, command);
+    case 'increment':
+      return kv.increment(mutation, command);
+    case 'delete':
+      return kv.delete(mutation, command);
+  }
 }

@@ -1,9 +1,10 @@
+import { textBytes } from '../../lib/bytes.js';
 import type { BatchCommand, Command, CommandEnvelope, Fence } from '../commands/commands.js';
 import { requiredPermissions } from '../commands/required-permissions.js';
 import type { Result } from '../commands/result-handlers.js';
-import type { Operation, Transaction } from '../commands/transactions.js';
+import type { Increment, Operation, Transaction } from '../commands/transactions.js';
 import { rememberedKey } from '../commands/visible-ascii.js';
-import { writtenCost } from '../keyspace/index.js';
+import { keyCost, writtenCost } from '../keyspace/index.js';
 import type { Keyspace, Mutation } from '../keyspace/index.js';
 import { takenOperations } from '../kv/conditions.js';
 import { writtenBytes } from '../kv/kv.js';
@@ -22,6 +23,8 @@ export function growthOf(state: State, command: Command, mutation: Mutation): nu
       return kv.conditionRefusal(command) === null
         ? writtenBytes(kv.resolve(command)) - (prefetched.replacedBytes ?? kv.replacedBytes(command.entries))
         : 0;
+    case 'increment':
+      return incrementGrowth(keyspace, command);
     case 'delete':
       return kv.conditionRefusal(command) === null ? -keyspace.costOf(command.key) : 0;
     case 'deletePrefix':
@@ -42,8 +45,9 @@ export function isRelease(command: Command): boolean {
   return 'step' in command && ['revoke', 'release', 'remove'].includes(command.step);
 }
 
+/** An increment counts as one. */
 export function hasPut({ writes }: BatchCommand): boolean {
-  return writes.some(({ command }) => command.kind === 'put');
+  return writes.some(({ command }) => command.kind !== 'delete');
 }
 
 /** Only deletes that are certain to take effect earn room. Beside a put, that depends on the writes before them. */
@@ -87,7 +91,9 @@ export function localRefusal(
     return { kind: 'quotaExceeded', usedBytes, limitBytes: limits.storeBytes };
   }
   const addsResult =
-    envelope.idempotency !== null && growth === 0 && ['put', 'batch', 'transaction'].includes(command.kind);
+    envelope.idempotency !== null &&
+    growth === 0 &&
+    ['put', 'increment', 'batch', 'transaction'].includes(command.kind);
   return addsResult && state.idempotency.memoryBytes > limits.idempotencyBytes
     ? { kind: 'idempotencyTableFull' }
     : null;
@@ -106,6 +112,8 @@ function estimateGrowth(state: State, command: Command): number {
   switch (command.kind) {
     case 'put':
       return writtenBytes(command) - kv.replacedBytes(command.entries);
+    case 'increment':
+      return incrementGrowth(keyspace, command);
     case 'batch':
       return command.writes.reduce((bytes, write) => bytes + estimateGrowth(state, write.command), 0);
     case 'transaction':
@@ -130,6 +138,8 @@ function operationGrowth(keyspace: Keyspace, operation: Operation): number {
   switch (operation.op) {
     case 'put':
       return writtenCost(operation) - keyspace.costOf(operation.key);
+    case 'increment':
+      return incrementGrowth(keyspace, operation);
     case 'delete':
       return -keyspace.costOf(operation.key);
     case 'deletePrefix':
@@ -140,4 +150,9 @@ function operationGrowth(keyspace: Keyspace, operation: Operation): number {
     case 'list':
       return 0;
   }
+}
+
+/** Leaves out the few bytes by which the digits of an existing counter can change. */
+function incrementGrowth(keyspace: Keyspace, { key, lifetime }: Increment): number {
+  return keyspace.costOf(key) === 0 ? keyCost(textBytes(key), 1, lifetime !== undefined) : 0;
 }

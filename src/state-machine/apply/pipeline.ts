@@ -60,6 +60,8 @@ function execute(state: State, mutation: Mutation, { command, check }: CommandEn
   switch (command.kind) {
     case 'put':
       return state.kv.put(mutation, command);
+    case 'increment':
+      return state.kv.increment(mutation, command);
     case 'delete':
       return state.kv.delete(mutation, command);
     case 'deletePrefix':

@@ -1,6 +1,12 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import type { Actor, CommandEnvelope } from '../commands/commands.js';
-import { checkedRenewalLevel, credentialsLevel, ownerlessLeaseLevel, authLevel } from '../commands/levels.js';
+import {
+  checkedRenewalLevel,
+  credentialsLevel,
+  ownerlessLeaseLevel,
+  authLevel,
+  strictRenewalLevel,
+} from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import { joinPermissions, requiredPermissions } from '../commands/required-permissions.js';
 import type { Result, ResultOf } from '../commands/result-handlers.js';
@@ -85,7 +91,11 @@ export class Auth {
   }
 
   mayRenew(actor: Actor | undefined, lease: LeaseId): boolean {
-    return !this.table.required || this.refusal(actor, this.renewalPermissions(actor, lease)) === null;
+    return this.renewalRefusal(actor, lease) === null;
+  }
+
+  renewalRefusal(actor: Actor | undefined, lease: LeaseId): AccessRefusal | null {
+    return this.table.required ? this.refusal(actor, this.renewalPermissions(actor, lease)) : null;
   }
 
   /**
@@ -113,7 +123,16 @@ export class Auth {
     return token === undefined ? 0 : RuleIndex.of(token.rules).hash;
   }
 
-  /** A retried lock request renews the lease of its first attempt, which {@link commandRefusal} has not seen. */
+  /** If the owner attaches a key under other rules than the lease has recorded, the next renewal checks it even if those rules return. */
+  noteAttached({ actor, tokenName }: Mutation, id: LeaseId): void {
+    const { leases } = this.features;
+    const lease = this.context.level >= strictRenewalLevel ? leases.find(id) : undefined;
+    if (lease?.owner === tokenName && lease.rulesHash !== 0 && lease.rulesHash !== this.rulesHashOf(actor)) {
+      leases.forgetRules(lease);
+    }
+  }
+
+  /** Below `strictRenewalLevel`, a retried lock request renews a lease without permission. The next keepalive must then check its keys. */
   rulesHashAfterAcquire(actor: Actor | undefined, lease: LeaseId): number {
     return this.mayRenew(actor, lease) ? this.rulesHashOf(actor) : 0;
   }

@@ -1,6 +1,6 @@
 import { ByteReader, MalformedBytesError } from '../../lib/bytes.js';
 import type { ByteWriter } from '../../lib/bytes.js';
-import type { PutCommand } from './commands.js';
+import type { IncrementCommand, PutCommand } from './commands.js';
 import type { GrowthResultOf, Result } from './result-handlers.js';
 
 /*
@@ -11,15 +11,18 @@ import type { GrowthResultOf, Result } from './result-handlers.js';
  *   conditionFailed   revision u53, modRevision u53 or 0
  *   quotaExceeded     usedBytes u53, limitBytes u53
  *   forbidden         permission u8
+ *   incremented       revision u53, value i53
+ *   outOfRange        revision u53, value i53
+ *   notAnInteger      revision u53
  */
 
 /** The result of one write. `permission` is the index of the missing one in `requiredPermissions` the write. */
 export type BatchResult =
-  | GrowthResultOf<PutCommand>
+  | GrowthResultOf<PutCommand | IncrementCommand>
   | Result<'deleted' | 'schemaViolation'>
   | { readonly kind: 'forbidden'; readonly permission: number };
 
-/** Most bytes of one result. */
+/** Most bytes of one result. It decides whether a batch is admitted, so changing it needs a new feature level. */
 export const batchResultBytesMax = 18;
 
 /** By their bytes. Later versions only append. */
@@ -33,6 +36,9 @@ const kinds = [
   'leaseNotFound',
   'leaseFull',
   'schemaViolation',
+  'incremented',
+  'outOfRange',
+  'notAnInteger',
 ] as const;
 
 export function writeBatchResult(writer: ByteWriter, position: number, result: BatchResult): void {
@@ -48,6 +54,8 @@ export function writeBatchResult(writer: ByteWriter, position: number, result: B
     writer.u53(result.usedBytes).u53(result.limitBytes);
   } else if (result.kind === 'forbidden') {
     writer.u8(result.permission);
+  } else if ('value' in result) {
+    writer.i53(result.value);
   }
 }
 
@@ -70,6 +78,12 @@ function readResult(reader: ByteReader): BatchResult {
       return { kind, revision: reader.u53(), deleted: reader.u8() };
     case 'conditionFailed':
       return { kind, revision: reader.u53(), modRevision: reader.u53() || null };
+    case 'incremented':
+      return { kind, revision: reader.u53(), value: reader.i53() };
+    case 'outOfRange':
+      return { kind, revision: reader.u53(), operation: 0, value: reader.i53() };
+    case 'notAnInteger':
+      return { kind, revision: reader.u53(), operation: 0 };
     case 'quotaExceeded':
       return { kind, usedBytes: reader.u53(), limitBytes: reader.u53() };
     case 'forbidden':

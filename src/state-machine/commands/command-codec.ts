@@ -23,6 +23,7 @@ import {
   writeLifetime,
   writeOptionalLifetime,
 } from './lease-codec.js';
+import { readIncrement, writeIncrement } from './increment-codec.js';
 import { isKept } from './lifetimes.js';
 import { readLockCommand, readLockName, writeLockCommand } from './lock-codec.js';
 import { readQuotaCommand, writeQuotaCommand } from './quota-codec.js';
@@ -65,6 +66,7 @@ export const kindBytes = {
   schema: 16,
   checked: 17,
   expiring: 18,
+  increment: 19,
 } as const;
 /** The kinds up to this one exist in format 1. All others need format 2. */
 const lastPlainKindByte = kindBytes.restore;
@@ -84,7 +86,9 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - lease, only in version 2: see lease-codec.ts;
  * - putFor, only in version 2: a lifetime, then like put;
  * - putBytes, only in version 2: u8 0, or 1 and a lifetime, then like put with one entry;
- * - batch, only in version 2: count u32, for each write its position u8, then a put or a delete from its kind on, which may be fenced;
+ * - batch, only in version 2: count u32, for each write its position u8, then a put, an increment or a delete from its kind on,
+ *   which may be fenced;
+ * - increment, only in version 2: see increment-codec.ts;
  * - lock, only in version 2: see lock-codec.ts;
  * - rights, only in version 2: see auth-codec.ts;
  * - quota, only in version 2: see quota-codec.ts;
@@ -141,6 +145,9 @@ function writeCommand(writer: ByteWriter, command: Command): void {
   switch (command.kind) {
     case 'put':
       writePut(writer, command);
+      return;
+    case 'increment':
+      writeIncrement(writer, command);
       return;
     case 'delete':
       writeCondition(writer, command.condition);
@@ -335,6 +342,7 @@ const readers: Readonly<
   putFor: readPutFor,
   putBytes: readBytesPut,
   batch: readBatch,
+  increment: (reader) => ({ kind: 'increment', ...readIncrement(reader) }),
   delete: (reader) => ({ kind: 'delete', condition: readCondition(reader), key: readKey(reader) }),
   deletePrefix: (reader) => ({ kind: 'deletePrefix', prefix: readPrefix(reader) }),
   restore: readRestoreCommand,
@@ -395,7 +403,13 @@ function readPutFor(reader: ByteReader): PutCommand {
   return put;
 }
 
-const batchedKinds: readonly number[] = [kindBytes.put, kindBytes.putFor, kindBytes.putBytes, kindBytes.delete];
+const batchedKinds: readonly number[] = [
+  kindBytes.put,
+  kindBytes.putFor,
+  kindBytes.putBytes,
+  kindBytes.increment,
+  kindBytes.delete,
+];
 
 /** Rising positions bound the number of writes. */
 function readBatch(reader: ByteReader): BatchCommand {
@@ -405,13 +419,18 @@ function readBatch(reader: ByteReader): BatchCommand {
     const position = reader.u8();
     const { kind, fence } = readKind(reader, formats.levelled, reader.u8());
     const command = batchedKinds.includes(kind) ? readCommand(reader, kind, formats.levelled) : null;
-    const isOneKey = command?.kind === 'delete' || (command?.kind === 'put' && command.entries.length === 1);
-    if (!isOneKey || position <= (writes.at(-1)?.position ?? -1)) {
+    if (command === null || !isOneKey(command) || position <= (writes.at(-1)?.position ?? -1)) {
       throw new MalformedBytesError('a batch must have writes of one key each, in order');
     }
     writes.push({ position, command, fence });
   }
   return { kind: 'batch', writes };
+}
+
+function isOneKey(command: Command): command is BatchWrite['command'] {
+  return command.kind === 'put'
+    ? command.entries.length === 1
+    : command.kind === 'increment' || command.kind === 'delete';
 }
 
 function readBytesPut(reader: ByteReader): PutCommand {

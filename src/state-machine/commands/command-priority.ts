@@ -133,6 +133,7 @@ function onlyRemoves(command: Command): boolean {
     case 'batch':
       return command.writes.every((write) => write.command.kind === 'delete');
     case 'put':
+    case 'increment':
     case 'level':
     case 'lease':
     case 'lock':

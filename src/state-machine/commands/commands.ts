@@ -2,7 +2,7 @@ import type { Entries } from '../../lib/packed-entries.js';
 import type { LeaseId, PutLifetime } from './lifetimes.js';
 import type { AuthCommand } from './auth-commands.js';
 import type { Schema, SchemaCheck, SchemaCommand } from './schemas.js';
-import type { Transaction } from './transactions.js';
+import type { Increment, Transaction } from './transactions.js';
 
 /**
  * Condition of a write, checked when the write is applied.
@@ -38,6 +38,10 @@ export interface PutCommand {
   readonly isBytes?: boolean;
 }
 
+export interface IncrementCommand extends Increment {
+  readonly kind: 'increment';
+}
+
 export interface DeleteCommand {
   readonly kind: 'delete';
   readonly key: string;
@@ -53,7 +57,7 @@ export interface DeletePrefixCommand {
 export interface BatchWrite {
   /** Of the operation in its request, from 0. Attempts of one request can leave out different operations. */
   readonly position: number;
-  readonly command: PutCommand | DeleteCommand;
+  readonly command: PutCommand | IncrementCommand | DeleteCommand;
   readonly fence?: Fence;
 }
 
@@ -215,6 +219,7 @@ export type QuotaCommand = { readonly kind: 'quota' } & (
 /** A change of the replicated state. */
 export type Command =
   | PutCommand
+  | IncrementCommand
   | DeleteCommand
   | DeletePrefixCommand
   | BatchCommand

@@ -17,8 +17,9 @@
  * - 7: puts that keep the lifetime of their key (`KeptLifetime`), and lasting versions (ADR 35).
  * - 8: commands and membership changes that expire (ADR 36), backups with tokens (ADR 39), and renewals that need
  *   permission (`Auth.renewalPermissions`).
+ * - 9: increments (ADR 40), and renewals that need permission without exception.
  */
-export const levelMax = 8;
+export const levelMax = 9;
 
 /** The state has a history and takes transactions. */
 export const historyLevel = 2;
@@ -86,5 +87,11 @@ export const expiryLevel = 8;
 /** Renewing a lease under other rules than before needs permission to write its keys. */
 export const checkedRenewalLevel = 8;
 
-/** Every member can read a backup with tokens. */
+/** Every member can read a backup with tokens. Such a backup names no higher level, since none has changed its contents. */
 export const tokenBackupLevel = 8;
+
+/** Commands, batches and transactions can increment. */
+export const incrementLevel = 9;
+
+/** No lease is renewed without permission for its keys. Below, a retried lock request does that, and so does a keepalive once former rules return. */
+export const strictRenewalLevel = 9;

@@ -2,7 +2,7 @@ import type { Command, CommandEnvelope, Fence, LeaseCommand, LockCommand, PutCom
 import { isKept } from './lifetimes.js';
 import type { PutLifetime } from './lifetimes.js';
 import type { RequiredPermission, AuthCommand } from './auth-commands.js';
-import type { Operation, Transaction, TransactionCondition } from './transactions.js';
+import type { KeyWrite, Operation, Transaction, TransactionCondition } from './transactions.js';
 
 const admin: readonly RequiredPermission[] = [{ access: 'admin' }];
 
@@ -44,6 +44,8 @@ function permissionsOfCommand(command: Command): Iterable<RequiredPermission> | 
   switch (command.kind) {
     case 'put':
       return putPermissions(command);
+    case 'increment':
+      return keyWritePermissions(command);
     case 'delete':
       return [{ access: 'write', key: command.key }];
     case 'deletePrefix':
@@ -80,7 +82,8 @@ function conditionPermissions({ field, key }: TransactionCondition): readonly Re
 function operationPermissions(operation: Operation): readonly RequiredPermission[] {
   switch (operation.op) {
     case 'put':
-      return [{ access: 'write', key: operation.key }, ...lifetimePermissions(operation.lifetime)];
+    case 'increment':
+      return keyWritePermissions(operation);
     case 'delete':
       return [{ access: 'write', key: operation.key }];
     case 'get':
@@ -121,6 +124,10 @@ function lockPermissions(command: LockCommand): readonly RequiredPermission[] | 
 
 function authPermissions({ step }: AuthCommand): readonly RequiredPermission[] | null {
   return step === 'root' || step === 'expire' ? null : admin;
+}
+
+function keyWritePermissions({ key, lifetime }: Pick<KeyWrite, 'key' | 'lifetime'>): readonly RequiredPermission[] {
+  return [{ access: 'write', key }, ...lifetimePermissions(lifetime)];
 }
 
 /** Keeping a key's current lease requires no permission for that lease: the writer could delete the key anyway. */

@@ -7,9 +7,11 @@ import type { CommandResult } from './results.js';
  */
 interface ResultKinds {
   put: 'written' | 'conditionFailed' | 'lockLost' | 'leaseNotFound' | 'leaseFull';
+  increment: 'incremented' | IncrementRefusal['kind'] | 'lockLost' | 'leaseNotFound' | 'leaseFull';
   delete: 'deleted' | 'conditionFailed' | 'lockLost';
   deletePrefix: 'deleted' | 'lockLost';
-  transaction: 'transaction' | 'transactionTooLarge' | 'lockLost' | 'leaseNotFound' | 'leaseFull';
+  transaction:
+    'transaction' | 'transactionTooLarge' | IncrementRefusal['kind'] | 'lockLost' | 'leaseNotFound' | 'leaseFull';
   batch: 'batch';
   level: 'levelRaised';
   history: 'noted';
@@ -46,6 +48,8 @@ type CompleteKinds = Pick<ResultKinds, NameOf<Command>>;
 export type ResultKindOf<C extends Command> = CompleteKinds[NameOf<C> & keyof CompleteKinds];
 
 export type Result<Kind extends CommandResult['kind']> = CommandResult & { readonly kind: Kind };
+
+export type IncrementRefusal = Result<'outOfRange' | 'notAnInteger'>;
 
 export type ResultOf<C extends Command> = Result<ResultKindOf<C>>;
 

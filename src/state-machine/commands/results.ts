@@ -9,6 +9,9 @@ import type { Value } from './values.js';
  * - `written`, `deleted`: the command was applied, and `revision` is that of the store after it. With `deleted: 0`
  *   nothing changed.
  * - `conditionFailed`: nothing changed. `modRevision` is that of the key, null if there is no such key.
+ * - `incremented`: `value` is the sum, and `revision` is that of the store after it.
+ * - `outOfRange`, `notAnInteger`: the sum would break a bound, or the key holds something else. Nothing changed. `value` is that of the
+ *   key. `operation` is the index of the increment in `operationsOf` its transaction, and otherwise 0.
  * - `idempotencyKeyReused`: the idempotency key belongs to another request. Nothing changed.
  * - `idempotencyTableFull`: there is no room to remember the idempotency key. Nothing changed.
  * - `expiryRejected`: the command has expired, or its result would be forgotten before it expires. Nothing changed.
@@ -43,6 +46,9 @@ export type CommandResult =
   | { readonly kind: 'written'; readonly revision: number }
   | { readonly kind: 'deleted'; readonly revision: number; readonly deleted: number }
   | { readonly kind: 'conditionFailed'; readonly revision: number; readonly modRevision: number | null }
+  | { readonly kind: 'incremented'; readonly revision: number; readonly value: number }
+  | { readonly kind: 'outOfRange'; readonly revision: number; readonly operation: number; readonly value: number }
+  | { readonly kind: 'notAnInteger'; readonly revision: number; readonly operation: number }
   | { readonly kind: 'idempotencyKeyReused' }
   | { readonly kind: 'idempotencyTableFull' }
   | { readonly kind: 'expiryRejected' }
@@ -93,7 +99,18 @@ export type RestoreRefusal = 'unknown' | 'outOfOrder' | 'damaged' | 'outrun';
 /** Results that a retry with the same idempotency key gets again. Other results are not remembered. */
 export type RememberedResult = Extract<
   CommandResult,
-  { kind: 'written' | 'deleted' | 'conditionFailed' | 'transaction' | 'batch' | 'leased' }
+  {
+    kind:
+      | 'written'
+      | 'deleted'
+      | 'conditionFailed'
+      | 'incremented'
+      | 'outOfRange'
+      | 'notAnInteger'
+      | 'transaction'
+      | 'batch'
+      | 'leased';
+  }
 >;
 
 /** The value of a key with its revisions. The value is a view, valid until the store changes: the caller copies it if it keeps it. */

@@ -1,5 +1,6 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
+import { readIncrement, writeIncrement } from './increment-codec.js';
 import { readLifetime, readOptionalLifetime, writeLifetime, writeOptionalLifetime } from './lease-codec.js';
 import { conflictOf } from './transaction-conflicts.js';
 import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../lib/limits.js';
@@ -8,7 +9,17 @@ import { readBytesValue, readKey, readPrefix, readValue } from './value-codec.js
 
 const fields = ['value', 'createRevision', 'modRevision', 'version', 'lease', 'fence', 'bytes'] as const;
 const comparisons = ['=', '!=', '<', '>'] as const;
-const operationBytes = { put: 1, delete: 2, deletePrefix: 3, get: 4, list: 5, txn: 6, putFor: 7, putBytes: 8 } as const;
+const operationBytes = {
+  put: 1,
+  delete: 2,
+  deletePrefix: 3,
+  get: 4,
+  list: 5,
+  txn: 6,
+  putFor: 7,
+  putBytes: 8,
+  increment: 9,
+} as const;
 
 /**
  * Encodes a transaction: its conditions, the operations of `then` and those of `else`, each list after its length u32.
@@ -17,7 +28,7 @@ const operationBytes = { put: 1, delete: 2, deletePrefix: 3, get: 4, list: 5, tx
  *   or number u53. The field `bytes` stands for a bytes value.
  * - An operation is its kind u8, then key and value text (put), a lifetime before these (putFor), u8 0, or 1 and a lifetime,
  *   before these (putBytes), key text (delete, get), prefix text (deletePrefix), a
- *   transaction (txn), or prefix text, u8 0 or 1 and key text, limit u32 and keysOnly u8 (list).
+ *   transaction (txn), the bytes of increment-codec.ts (increment), or prefix text, u8 0 or 1 and key text, limit u32 and keysOnly u8 (list).
  */
 export function writeTransaction(writer: ByteWriter, transaction: Transaction): void {
   writer.u32(transaction.if.length);
@@ -56,6 +67,9 @@ function writeOperation(writer: ByteWriter, operation: Operation): void {
   switch (operation.op) {
     case 'put':
       writer.text(operation.key).block(operation.value);
+      break;
+    case 'increment':
+      writeIncrement(writer, operation);
       break;
     case 'delete':
     case 'get':
@@ -143,6 +157,8 @@ class TransactionReader {
         const put = { op: 'put', key: readKey(reader), value: readBytesValue(reader), isBytes: true } as const;
         return lifetime === undefined ? put : { ...put, lifetime };
       }
+      case operationBytes.increment:
+        return { op: 'increment', ...readIncrement(reader) };
       case operationBytes.delete:
         return { op: 'delete', key: readKey(reader) };
       case operationBytes.deletePrefix:

@@ -47,6 +47,7 @@ function addOperations(writes: Write[], operations: readonly Operation[], altern
   for (const operation of operations) {
     switch (operation.op) {
       case 'put':
+      case 'increment':
       case 'delete':
         writes.push({ target: operation.key, isPrefix: false, position: writes.length, alternatives });
         break;

@@ -1,5 +1,5 @@
 import { isKept } from './lifetimes.js';
-import type { LeaseId, PutLifetime } from './lifetimes.js';
+import type { LeaseId, Lifetime, PutLifetime } from './lifetimes.js';
 import type { Value } from './values.js';
 
 /** Longest `results` of a transaction that are remembered for a retry, in bytes. */
@@ -45,8 +45,20 @@ export interface KeyWrite extends Value {
   readonly lifetime?: PutLifetime;
 }
 
+/** Adds to the integer of a key, which is 0 while the key is missing. All numbers are safe integers. Needs `incrementLevel`. */
+export interface Increment {
+  readonly key: string;
+  readonly by: number;
+  /** The bounds of the sum, both included. */
+  readonly min: number;
+  readonly max: number;
+  /** Only for a key that the increment creates. An existing one keeps its own. */
+  readonly lifetime?: Lifetime;
+}
+
 export type Operation =
   | ({ readonly op: 'put' } & KeyWrite)
+  | ({ readonly op: 'increment' } & Increment)
   | { readonly op: 'delete' | 'get'; readonly key: string }
   | { readonly op: 'deletePrefix'; readonly prefix: string }
   | {
@@ -99,15 +111,19 @@ export function hasBytes(transaction: Transaction): boolean {
   );
 }
 
+export function hasIncrement(transaction: Transaction): boolean {
+  return operationsOf(transaction).some(({ op }) => op === 'increment');
+}
+
 /** Whether a put of any branch keeps the lifetime of its key. */
 export function keepsLifetime(transaction: Transaction): boolean {
   return operationsOf(transaction).some((operation) => operation.op === 'put' && isKept(operation.lifetime));
 }
 
-/** The lease of each put among these operations that has one, with its key. */
+/** The lease of each put or increment among these operations that has one, with its key. */
 export function leasedPutsOf(operations: readonly Operation[]): { readonly lease: LeaseId; readonly key: string }[] {
   return operations.flatMap((operation) =>
-    operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime
+    'lifetime' in operation && operation.lifetime !== undefined && 'lease' in operation.lifetime
       ? [{ lease: operation.lifetime.lease, key: operation.key }]
       : [],
   );
@@ -115,5 +131,5 @@ export function leasedPutsOf(operations: readonly Operation[]): { readonly lease
 
 /** Whether any branch writes a key. */
 export function mayPut(transaction: Transaction): boolean {
-  return operationsOf(transaction).some(({ op }) => op === 'put');
+  return operationsOf(transaction).some(({ op }) => op === 'put' || op === 'increment');
 }

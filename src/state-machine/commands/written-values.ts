@@ -24,3 +24,14 @@ export function* writtenValues(command: Command, position = 0): Generator<Writte
     }
   }
 }
+
+/** The keys that an increment, a batch or either branch of a transaction would increment. Their values are not known in advance. */
+export function incrementedKeys(command: Command, position = 0): Pick<WrittenValue, 'key' | 'position'>[] {
+  if (command.kind === 'batch') {
+    return command.writes.flatMap((write) => incrementedKeys(write.command, write.position));
+  }
+  if (command.kind === 'transaction') {
+    return operationsOf(command).flatMap((each) => (each.op === 'increment' ? { key: each.key, position } : []));
+  }
+  return command.kind === 'increment' ? [{ key: command.key, position }] : [];
+}

@@ -24,6 +24,12 @@ export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntr
       return hasher.number(result.deleted).finish();
     case 'conditionFailed':
       return hasher.number(result.modRevision ?? 0).finish();
+    case 'incremented':
+      return hasher.number(result.value).finish();
+    case 'outOfRange':
+      return hasher.number(result.operation).number(result.value).finish();
+    case 'notAnInteger':
+      return hasher.number(result.operation).finish();
     case 'leased':
       return hasher.number(result.lease).number(result.ttlMs).finish();
     case 'batch':

@@ -13,9 +13,22 @@ import type { IdempotencyEntry } from './idempotency-entry.js';
  *   transaction       succeeded u8, then u8 0, or 1 and the results text
  *   leased            the lease u53, ttlMs u53
  *   batch             the length of the results u32, and their bytes
+ *   incremented       value i53
+ *   outOfRange        operation u8, value i53
+ *   notAnInteger      operation u8
  */
 
-const kindBytes = { written: 1, deleted: 2, conditionFailed: 3, transaction: 4, leased: 5, batch: 6 } as const;
+const kindBytes = {
+  written: 1,
+  deleted: 2,
+  conditionFailed: 3,
+  transaction: 4,
+  leased: 5,
+  batch: 6,
+  incremented: 7,
+  outOfRange: 8,
+  notAnInteger: 9,
+} as const;
 
 export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result }: IdempotencyEntry): void {
   page.text(key).text(fingerprint).u53(untilMs).u8(kindBytes[result.kind]).u53(result.revision);
@@ -31,6 +44,15 @@ export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result
       } else {
         page.u8(1).u53(result.modRevision);
       }
+      break;
+    case 'incremented':
+      page.i53(result.value);
+      break;
+    case 'outOfRange':
+      page.u8(result.operation).i53(result.value);
+      break;
+    case 'notAnInteger':
+      page.u8(result.operation);
       break;
     case 'leased':
       page.u53(result.lease).u53(result.ttlMs);
@@ -70,6 +92,12 @@ function readResult(page: ByteReader, revisionMax: number): RememberedResult {
       requireIntact(modRevision !== 0, 'a revision is 0');
       return { kind: 'conditionFailed', revision, modRevision };
     }
+    case kindBytes.incremented:
+      return { kind: 'incremented', revision, value: page.i53() };
+    case kindBytes.outOfRange:
+      return { kind: 'outOfRange', revision, operation: page.u8(), value: page.i53() };
+    case kindBytes.notAnInteger:
+      return { kind: 'notAnInteger', revision, operation: page.u8() };
     case kindBytes.leased:
       return { kind: 'leased', revision, lease: page.u53(), ttlMs: page.u53() };
     case kindBytes.batch:

@@ -1,18 +1,31 @@
 import type { Condition } from '../commands/commands.js';
+import type { IncrementRefusal } from '../commands/result-handlers.js';
+import { operationsOf } from '../commands/transactions.js';
 import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
 import type { Keyspace, Prefetched } from '../keyspace/index.js';
+import type { Leases } from '../leases/leases.js';
 import type { Locks } from '../locks/locks.js';
 import { matcherOf } from './compare-values.js';
+import { resolveIncrement } from './resolve-increment.js';
+
+type OperationOf<Op extends Operation['op']> = Extract<Operation, { op: Op }>;
+
+/** An increment has become a put with its `sum`, unless it is refused. */
+export type TakenOperation =
+  | Exclude<Operation, { op: 'txn' | 'put' | 'increment' }>
+  | (OperationOf<'put'> & { readonly sum?: number })
+  | (OperationOf<'increment'> & { readonly refusal: IncrementRefusal });
 
 /** A transaction after its conditions: the branch that runs, and whether it is `then`. */
 export interface Decided {
   readonly succeeded: boolean;
-  readonly operations: readonly (Exclude<Operation, { op: 'txn' }> | ({ readonly op: 'txn' } & Decided))[];
+  readonly operations: readonly (TakenOperation | ({ readonly op: 'txn' } & Decided))[];
 }
 
-/** What the conditions of a transaction read. */
+/** What the conditions and increments of a transaction read. */
 interface Sources {
   readonly keyspace: Keyspace;
+  readonly leases: Leases;
   readonly locks: Locks;
   readonly compared: Prefetched['compared'];
 }
@@ -28,23 +41,29 @@ export function isMet(condition: Condition, modRevision: number | null): boolean
 }
 
 /** Evaluates the conditions of a transaction, and those of the inner transactions that it reaches. */
-export function decide(sources: Sources, transaction: Transaction): Decided {
+export function decide(sources: Sources, transaction: Transaction, outermost = transaction): Decided {
   const succeeded = transaction.if.every((condition) => holds(sources, condition));
   const branch = succeeded ? transaction.then : transaction.else;
   return {
     succeeded,
     operations: branch.map((operation) => {
       if (operation.op === 'txn') {
-        return { op: 'txn', ...decide(sources, operation) };
+        return { op: 'txn', ...decide(sources, operation, outermost) };
       }
       // No earlier operation can change the key, see `conflictOf`.
+      if (operation.op === 'increment') {
+        const resolved = resolveIncrement(sources, operation);
+        return 'kind' in resolved
+          ? { ...operation, refusal: { ...resolved, operation: operationsOf(outermost).indexOf(operation) } }
+          : { op: 'put', ...resolved };
+      }
       return operation.op === 'put' ? sources.keyspace.resolveLifetime(operation.key, operation) : operation;
     }),
   };
 }
 
 /** The operations that run, in order, with inner transactions resolved. */
-export function takenOperations({ operations }: Decided): Exclude<Operation, { op: 'txn' }>[] {
+export function takenOperations({ operations }: Decided): TakenOperation[] {
   return operations.flatMap((operation) => (operation.op === 'txn' ? takenOperations(operation) : [operation]));
 }
 

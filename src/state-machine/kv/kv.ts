@@ -1,36 +1,46 @@
 import { sizesOf } from '../../lib/packed-entries.js';
 import type { Entries } from '../../lib/packed-entries.js';
-import type { DeleteCommand, PutCommand, TransactionCommand } from '../commands/commands.js';
+import type { Auth } from '../auth/auth.js';
+import type { DeleteCommand, IncrementCommand, PutCommand, TransactionCommand } from '../commands/commands.js';
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
-import type { LeaseId } from '../commands/lifetimes.js';
+import type { LeaseId, PutLifetime } from '../commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handlers.js';
 import { leasedPutsOf } from '../commands/transactions.js';
 import type { Transaction } from '../commands/transactions.js';
-import { keyCost, writesExtra } from '../keyspace/index.js';
+import { keyCost, writesExtra, writtenCost } from '../keyspace/index.js';
 import type { Keyspace, Mutation, Prefetched } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { Locks } from '../locks/locks.js';
 import type { Quota } from '../quota/quota.js';
 import { decide, isMet, takenOperations } from './conditions.js';
-import type { Decided } from './conditions.js';
+import type { Decided, TakenOperation } from './conditions.js';
+import { resolveIncrement } from './resolve-increment.js';
 import { runOperations } from './run-operations.js';
 
 interface Dependencies {
   readonly keyspace: Keyspace;
   readonly quota: Quota;
   readonly leases: Leases;
+  readonly auth: Auth;
   readonly locks: Locks;
 }
 
-/** Puts, deletes and transactions. Each makes all its checks first, and changes nothing unless it succeeds. */
+/** Puts, increments, deletes and transactions. Each makes all its checks first, and changes nothing unless it succeeds. */
 export class Kv {
   private readonly keyspace: Keyspace;
   private readonly quota: Quota;
   private readonly leases: Leases;
+  private readonly auth: Auth;
   private readonly locks: Locks;
 
   constructor(features: Dependencies) {
-    ({ keyspace: this.keyspace, quota: this.quota, leases: this.leases, locks: this.locks } = features);
+    ({
+      keyspace: this.keyspace,
+      quota: this.quota,
+      leases: this.leases,
+      auth: this.auth,
+      locks: this.locks,
+    } = features);
   }
 
   /** A put is no transaction, which would cost three times as much. */
@@ -44,8 +54,26 @@ export class Kv {
     if (refusal !== null) {
       return refusal;
     }
+    this.noteLease(mutation, command.lifetime);
     mutation.putAll(command);
     return { kind: 'written', revision: this.keyspace.revision };
+  }
+
+  increment(mutation: Mutation, command: IncrementCommand): GrowthResultOf<IncrementCommand> {
+    const { keyspace, leases } = this;
+    const write = resolveIncrement({ keyspace, leases }, command);
+    if ('kind' in write) {
+      return write;
+    }
+    const refusal =
+      this.putLeaseRefusal({ entries: [write], lifetime: write.lifetime }) ??
+      this.quota.growthRefusal(writtenCost(write), () => keyspace.costOf(write.key));
+    if (refusal !== null) {
+      return refusal;
+    }
+    this.noteLease(mutation, write.lifetime);
+    mutation.put(write);
+    return { kind: 'incremented', revision: keyspace.revision, value: write.sum };
   }
 
   delete(mutation: Mutation, command: DeleteCommand): ResultOf<DeleteCommand> {
@@ -58,9 +86,11 @@ export class Kv {
 
   transact(mutation: Mutation, transaction: TransactionCommand): GrowthResultOf<TransactionCommand> {
     const decided = this.decide(transaction, mutation.prefetched);
-    const leaseRefusal = this.transactionLeaseRefusal(decided);
-    if (leaseRefusal !== null) {
-      return leaseRefusal;
+    const taken = takenOperations(decided);
+    const refusal =
+      taken.find((operation) => operation.op === 'increment')?.refusal ?? this.transactionLeaseRefusal(taken);
+    if (refusal !== null) {
+      return refusal;
     }
     const writes = this.keyspace.pending(mutation);
     const results = runOperations(writes, decided);
@@ -70,6 +100,9 @@ export class Kv {
     const quotaRefusal = this.quota.growthRefusal(writes.addedBytes(), () => writes.freedBytes());
     if (quotaRefusal !== null) {
       return quotaRefusal;
+    }
+    for (const { lease } of leasedPutsOf(taken)) {
+      this.auth.noteAttached(mutation, lease);
     }
     writes.commit();
     return { kind: 'transaction', revision: this.keyspace.revision, succeeded: decided.succeeded, results };
@@ -95,7 +128,7 @@ export class Kv {
 
   /** The branches that a transaction would take now. */
   decide(transaction: Transaction, { compared }: Prefetched): Decided {
-    return decide({ keyspace: this.keyspace, locks: this.locks, compared }, transaction);
+    return decide({ keyspace: this.keyspace, leases: this.leases, locks: this.locks, compared }, transaction);
   }
 
   /** The cost of the keys that these entries would replace. */
@@ -107,7 +140,10 @@ export class Kv {
     return bytes;
   }
 
-  private putLeaseRefusal({ entries, lifetime }: PutCommand): Result<'leaseNotFound' | 'leaseFull'> | null {
+  private putLeaseRefusal({
+    entries,
+    lifetime,
+  }: Pick<PutCommand, 'entries' | 'lifetime'>): Result<'leaseNotFound' | 'leaseFull'> | null {
     if (lifetime === undefined || !('lease' in lifetime)) {
       return null;
     }
@@ -115,9 +151,9 @@ export class Kv {
     return this.leases.attachRefusal(lifetime.lease, keys);
   }
 
-  private transactionLeaseRefusal(decided: Decided): Result<'leaseNotFound' | 'leaseFull'> | null {
+  private transactionLeaseRefusal(taken: readonly TakenOperation[]): Result<'leaseNotFound' | 'leaseFull'> | null {
     const keysByLease = new Map<LeaseId, string[]>();
-    for (const { lease, key } of leasedPutsOf(takenOperations(decided))) {
+    for (const { lease, key } of leasedPutsOf(taken)) {
       keysByLease.set(lease, [...(keysByLease.get(lease) ?? []), key]);
     }
     for (const [lease, keys] of keysByLease) {
@@ -127,6 +163,12 @@ export class Kv {
       }
     }
     return null;
+  }
+
+  private noteLease(mutation: Mutation, lifetime: PutLifetime | undefined): void {
+    if (lifetime !== undefined && 'lease' in lifetime) {
+      this.auth.noteAttached(mutation, lifetime.lease);
+    }
   }
 
   private deleted(count: number): Result<'deleted'> {

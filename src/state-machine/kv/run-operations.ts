@@ -48,8 +48,10 @@ class Run {
     switch (operation.op) {
       case 'put':
         writes.put(operation);
-        this.add(`"revision":${writes.revision}`);
+        this.add(`"revision":${writes.revision}${operation.sum === undefined ? '' : `,"value":${operation.sum}`}`);
         break;
+      case 'increment':
+        throw new Error('a transaction with a refused increment does not run');
       case 'delete':
         this.add(`"deleted":${writes.delete(operation.key)}`);
         break;

@@ -115,6 +115,10 @@ export class Leases {
     return lease.ttlMs;
   }
 
+  forgetRules(lease: Lease): void {
+    this.table.set({ ...lease, rulesHash: 0 });
+  }
+
   revoke(mutation: Mutation, id: LeaseId): ResultOf<Step<'revoke'>> {
     if (this.find(id) === undefined) {
       return { kind: 'leaseNotFound' };

@@ -3,7 +3,7 @@ import { textBytes } from '../../lib/bytes.js';
 import type { ByteReader } from '../../lib/bytes.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
 import type { Actor, Fence, LockCommand, QueueEntryId } from '../commands/commands.js';
-import { lockReleaseLevel } from '../commands/levels.js';
+import { strictRenewalLevel, lockReleaseLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { GrowthResultOf, ResultOf } from '../commands/result-handlers.js';
 import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
@@ -120,7 +120,11 @@ export class Locks {
   }
 
   /** A retry continues with the lease of the first attempt, if that holds the lock or still has its waiter. */
-  resumeAcquire(mutation: Mutation, command: Step<'acquire'>, lease: LeaseId): ResultOf<Step<'acquire'>> {
+  resumeAcquire(
+    mutation: Mutation,
+    command: Step<'acquire'>,
+    lease: LeaseId,
+  ): ResultOf<Step<'acquire'>> | AccessRefusal {
     const resumed = { ...command, lease };
     const isKnown = this.waiters.holds(resumed) || this.waiters.current(resumed) !== undefined;
     return isKnown ? this.acquire(mutation, resumed) : { kind: 'lockLost' };
@@ -157,12 +161,17 @@ export class Locks {
     return addsNothing ? 0 : waiterCost + keyCost(textBytes(name), value.length, true);
   }
 
-  private acquire(mutation: Mutation, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
+  private acquire(mutation: Mutation, command: Step<'acquire'>): ResultOf<Step<'acquire'>> | AccessRefusal {
     const { name, lease, ttlMs } = command;
     const { holders, waiters } = this;
     const { keyspace, leases, auth } = this.features;
     if (ttlMs === 0 && leases.find(lease) === undefined) {
       return { kind: 'leaseNotFound' };
+    }
+    // A retry names a new lease, so the pipeline has not checked the one that it continues with.
+    const refusal = this.context.level >= strictRenewalLevel ? auth.renewalRefusal(mutation.actor, lease) : null;
+    if (refusal !== null) {
+      return refusal;
     }
     waiters.beginAttempt(mutation, command);
     waiters.grantNext(mutation, name);
@@ -182,6 +191,7 @@ export class Locks {
   private waitOrStop(mutation: Mutation, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
     const { lease, waits, isLast } = command;
     if (waits) {
+      this.features.auth.noteAttached(mutation, lease);
       return this.waiters.enqueue(mutation, command)
         ? { kind: 'lockHeld', lease, isWaiting: true }
         : { kind: 'lockTableFull' };

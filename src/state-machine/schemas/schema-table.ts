@@ -3,7 +3,7 @@ import type { Command } from '../commands/commands.js';
 import type { KeyScope } from '../commands/auth-commands.js';
 import { schemaBytes } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
-import { writtenValues } from '../commands/written-values.js';
+import { incrementedKeys, writtenValues } from '../commands/written-values.js';
 import { compareUnits } from '../tables/sorted-tree.js';
 import { Checksum, EntryHasher } from '../tables/state-checksum.js';
 import type { Hash64 } from '../tables/state-checksum.js';
@@ -76,14 +76,7 @@ export class SchemaTable {
 
   /** Whether a command writes a value to a key that has a schema. */
   appliesTo(command: Command): boolean {
-    if (this.all.length > 0) {
-      for (const { key } of writtenValues(command)) {
-        if (this.byKey.has(key) || coveringPrefix(this.widest, key) !== undefined) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return this.all.length > 0 && (this.coversAny(writtenValues(command)) || this.coversAny(incrementedKeys(command)));
   }
 
   /** The schemas that a value of this key must satisfy, the narrowest first. */
@@ -94,6 +87,15 @@ export class SchemaTable {
       schemas.push(link.schema);
     }
     return schemas;
+  }
+
+  private coversAny(writes: Iterable<{ readonly key: string }>): boolean {
+    for (const { key } of writes) {
+      if (this.byKey.has(key) || coveringPrefix(this.widest, key) !== undefined) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** An index of the prefixes, or -1. Every prefix of `text` also covers the last one that is not above it. */

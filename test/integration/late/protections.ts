@@ -72,6 +72,11 @@ const hasSpare: Step<boolean> = async (client) => (await client.request<Cluster>
 export const protections: Readonly<Record<string, Scenario | string>> = {
   'PUT /key/{path}': keyWrite((client) => client.put('k', 1)),
   'DELETE /key/{path}': keyWrite((client) => client.delete('k')),
+  'POST /increment/{path}': {
+    reset: (client) => client.put('n', 0),
+    send: (client) => client.increment('n'),
+    hasEffect: async (client) => (await client.get('n')) !== 0,
+  },
   'POST /key': keyWrite((client) => client.putMany({ k: 1 })),
   'DELETE /key': keyWrite((client) => client.deletePrefix('k')),
   'POST /txn': keyWrite((client) => client.txn({ then: [{ op: 'put', key: 'k', value: 1 }] })),

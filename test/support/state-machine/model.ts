@@ -185,6 +185,8 @@ export class Model {
       case 'put':
         this.put(operation.key, decodeText(operation.value), this.revision + 1);
         return `"revision":${this.revision + 1}`;
+      case 'increment':
+        throw new Error('the model has no increments');
       case 'delete':
         return `"deleted":${this.keys.delete(operation.key) ? 1 : 0}`;
       case 'deletePrefix':
@@ -219,11 +221,11 @@ export class Model {
 
 type Modelled = Exclude<
   CommandEnvelope['command'],
-  { kind: 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }
+  { kind: 'increment' | 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }
 >;
 
 function isModelled(command: CommandEnvelope['command']): command is Modelled {
-  return !['batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);
+  return !['increment', 'batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);
 }
 
 /** A transaction whose conditions were decided. */

@@ -101,6 +101,7 @@ describeWithBrowser('the explorer of a follower', () => {
   it.each([
     ['writeKeys', []],
     ['putKey', ['path']],
+    ['incrementKey', ['path']],
     ['readKey', ['path']],
     ['listKeys', ['prefix']],
   ])('shows %s with its main fields on the screen of a laptop', async (operation, fields) => {
@@ -190,7 +191,7 @@ describeWithBrowser('the explorer of a follower', () => {
     });
 
     it.each([
-      ['keys', 10],
+      ['keys', 11],
       ['locks', 3],
       ['leases', 2],
     ])(

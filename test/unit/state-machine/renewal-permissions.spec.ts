@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { encodeText } from '../../../src/lib/bytes.js';
 import { RuleIndex } from '../../../src/state-machine/auth/rule-index.js';
-import { checkedRenewalLevel } from '../../../src/state-machine/commands/levels.js';
+import { checkedRenewalLevel, strictRenewalLevel } from '../../../src/state-machine/commands/levels.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { Driver } from './driver.js';
 
@@ -76,7 +76,7 @@ test('acquiring a permitted lock does not prolong forbidden keys of the same lea
   expect(store.apply(acquire, app)).toEqual({ kind: 'forbidden', need: { access: 'write', key: 'b/1' } });
 });
 
-test('the retry of a lock request does not clear its lease for later renewals', () => {
+test('at level 8, the retry of a lock request does not clear its lease for later renewals', () => {
   const store = new Store();
   const request = { ...app, idempotency: { key: 'k', fingerprint: 'f', retentionMs: ttlMs } };
   store.apply({ ...acquire, ttlMs }, request);
@@ -85,12 +85,52 @@ test('the retry of a lock request does not clear its lease for later renewals', 
   expect(store.renews()).toBe(false);
 });
 
-test('a key that an admin copies with its lease does not end the lease, also after a snapshot', () => {
-  const store = new Store().withLease('a/1');
-  store.apply(attach('copies/a/1'), root);
-  store.store = store.reloaded();
-  expect(store.renews()).toBe(true);
+test('the retry of a lock request prolongs its lease only with permission for all of its keys', () => {
+  const store = new Store(strictRenewalLevel);
+  const request = { ...app, idempotency: { key: 'k', fingerprint: 'f', retentionMs: 10 * ttlMs } };
+  const retry = () => store.apply({ ...acquire, lease: 8, ttlMs }, request);
+  store.apply({ ...acquire, ttlMs }, request);
+  store.apply(attach('b/1'), app);
+  store.timeMs = 1000;
+  expect(retry()).toMatchObject({ kind: 'locked', lease });
+  store.allow('a/').timeMs = 2000;
+  expect(retry()).toEqual({ kind: 'forbidden', need: { access: 'write', key: 'b/1' } });
+  expect(store.store.read().leases.find(lease)?.endsMs).toBe(1000 + ttlMs);
 });
+
+const increment = { key: 'c/1', by: 1, min: 0, max: 1, lifetime: { lease } };
+
+test.each<Command>([
+  attach('c/1'),
+  { kind: 'increment', ...increment },
+  { kind: 'transaction', if: [], then: [{ op: 'increment', ...increment }], else: [] },
+])('a key that a $kind attaches under passing rules is checked when the former ones return', (command) => {
+  const renews = (level: number) => {
+    const store = new Store(level).withLease('a/1').allow('c/');
+    expect(store.apply(command, app)).toHaveProperty('revision');
+    return store.allow('a/', 'b/').renews();
+  };
+  expect([renews(checkedRenewalLevel), renews(strictRenewalLevel)]).toEqual([true, false]);
+});
+
+test('so is a lock that is granted after a wait', () => {
+  const store = new Store(strictRenewalLevel).withLease('a/1').allow('a/', 'c/');
+  const held = store.apply({ ...acquire, name: 'c/lock', lease: 8, ttlMs }, root);
+  store.apply({ ...acquire, name: 'c/lock', waits: true }, app);
+  store.apply({ kind: 'lock', step: 'release', name: 'c/lock', fence: 'fence' in held ? held.fence : 0 }, root);
+  expect(store.store.read().locks.holder('c/lock')).toMatchObject({ lease });
+  expect(store.allow('a/', 'b/').renews()).toBe(false);
+});
+
+test.each([checkedRenewalLevel, strictRenewalLevel])(
+  'at level %i, a key that an admin copies with its lease does not end the lease, also after a snapshot',
+  (level) => {
+    const store = new Store(level).withLease('a/1');
+    store.apply(attach('copies/a/1'), root);
+    store.store = store.reloaded();
+    expect(store.renews()).toBe(true);
+  },
+);
 
 test('keys that were written while tokens were optional count once they are required', () => {
   const store = new Store();

@@ -6,15 +6,24 @@ import { Problem } from '../../index.js';
 import type { QueryParameters } from '../../index.js';
 import { elementsOf, Fields, oneOf, problemAt, rootOf, textOrEmpty } from '../shared/fields.js';
 import type { Part } from '../shared/fields.js';
-import { keyOf, lifetimeIn, lockNameOf, revisionOf, valueIn } from './operation-fields.js';
+import {
+  incrementIn,
+  incrementMembers,
+  keyOf,
+  lifetimeIn,
+  lockNameOf,
+  revisionOf,
+  valueIn,
+} from './operation-fields.js';
 
 const operationMembers = {
   get: ['op', 'key', 'revision'],
   put: ['op', 'key', 'value', 'encoding', 'ttl', 'lease', 'keepTtl', 'ifRevision', 'lock', 'fence'],
+  increment: ['op', ...incrementMembers, 'lock', 'fence'],
   delete: ['op', 'key', 'ifRevision', 'lock', 'fence'],
 } as const;
 
-const kindOf = oneOf(['get', 'put', 'delete']);
+const kindOf = oneOf(['get', 'put', 'increment', 'delete']);
 
 /** One element more than there may be is enough to refuse a batch. */
 const outline = {
@@ -82,6 +91,10 @@ function addOperation(
 ): void {
   const op = fields.required('op', kindOf);
   fields.requireOnly(operationMembers[op]);
+  if (op === 'increment') {
+    batch.writes.push({ position, command: { kind: op, ...incrementIn(fields) }, fence: fenceIn(fields) });
+    return;
+  }
   const key = fields.required('key', keyOf);
   if (op === 'get') {
     batch.reads.push({ position, key, revision: fields.optional('revision', revisionOf, null) });

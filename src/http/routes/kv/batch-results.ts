@@ -72,10 +72,14 @@ function writeJson({ command }: BatchWrite, outcome: WriteOutcome): string {
   switch (outcome.kind) {
     case 'written':
       return `{"status":200,"revision":${outcome.revision}}`;
+    case 'incremented':
+      return `{"status":200,"revision":${outcome.revision},"value":${outcome.value}}`;
     case 'deleted':
       return `{"status":200,"revision":${outcome.revision},"deleted":${outcome.deleted}}`;
     case 'conditionFailed':
-      return problemJson(conditionFailure(outcome.modRevision, command.condition?.kind === 'ifNoneMatch'));
+      return problemJson(
+        conditionFailure(outcome.modRevision, 'condition' in command && command.condition?.kind === 'ifNoneMatch'),
+      );
   }
 }
 

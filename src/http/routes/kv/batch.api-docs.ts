@@ -15,6 +15,7 @@ import {
   schemaRef,
 } from '../../index.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
+import { incrementDescription, incrementFields } from './increment.api-docs.js';
 import { writeProblems } from './key.api-docs.js';
 import { itemSchema, lifetimeFields, operationKey as key } from './key.dto.js';
 
@@ -41,6 +42,9 @@ const operationSchema = z
     z
       .strictObject({ op: z.literal('put'), key, value: jsonValue, encoding, ...lifetimeFields, ...guards })
       .meta({ id: 'BatchPut' }),
+    z
+      .strictObject({ op: z.literal('increment'), key, ...incrementFields, lock: guards.lock, fence: guards.fence })
+      .meta({ id: 'BatchIncrement', description: incrementDescription }),
     z.strictObject({ op: z.literal('delete'), key, ...guards }).meta({ id: 'BatchDelete' }),
   ])
   .meta({ id: 'BatchOperation' });
@@ -63,6 +67,10 @@ const resultSchema = z
     revision: revision.optional(),
     item: itemSchema.optional().meta({ description: 'Of a `get`.' }),
     deleted: z.int().min(0).optional().meta({ description: 'Of a `delete`.' }),
+    value: z
+      .int()
+      .optional()
+      .meta({ description: 'Of an `increment`: the sum, or the current value with `OUT_OF_RANGE`.' }),
     code: z.string().optional().meta({ description: 'Of an error, as in a `Problem`.' }),
     detail: z.string().optional(),
     ...problemSchema.pick({ rule: true, violation: true, holder: true, usedBytes: true, limitBytes: true }).shape,

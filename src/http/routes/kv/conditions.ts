@@ -118,14 +118,14 @@ export function conditionFailure(modRevision: number | null, mustBeMissing: bool
 }
 
 /**
- * Refuses conditions on a write to several keys, instead of ignoring them.
+ * Refuses conditions on a write that has none, instead of ignoring them.
  *
  * @param remedy - What to do instead.
  * @throws Problem INVALID_PARAMETER.
  */
 export function refuseCondition(request: ApiRequest, remedy = 'use PUT or DELETE /key/{path}'): void {
   if (request.headers['if-match'] !== undefined || request.headers['if-none-match'] !== undefined) {
-    throw new Problem('INVALID_PARAMETER', `If-Match and If-None-Match apply to a single key: ${remedy}.`);
+    throw new Problem('INVALID_PARAMETER', `This route takes neither If-Match nor If-None-Match: ${remedy}.`);
   }
 }
 

@@ -234,11 +234,11 @@ function ApiWriteOneKey(problems: readonly ProblemCode[]): MethodDecorator {
   );
 }
 
-function ApiPath(): MethodDecorator {
+export function ApiPath(example = 'foo'): MethodDecorator {
   return ApiParam({
     name: 'path',
     description: 'The key: 1 to 1,024 bytes of UTF-8 without NUL, percent-encoded once; slashes need no encoding.',
-    schema: { type: 'string', minLength: 1, example: 'foo' },
+    schema: { type: 'string', minLength: 1, example },
   });
 }
 
@@ -255,7 +255,7 @@ function ApiRead(): MethodDecorator {
 }
 
 /** How long written keys stay. */
-function ApiLifetime(): MethodDecorator {
+export function ApiLifetime(): MethodDecorator {
   return applyDecorators(
     ApiOption('ttl', 'Time to live, such as `30s`, `5m`, `12h` or `7d`. Without `ttl` or `lease`, keys never expire.', {
       type: 'string',

@@ -1,4 +1,5 @@
-import type { LeaseId, Lifetime, PutLifetime, Value } from '../../../state-machine/index.js';
+import { decodeText } from '../../../lib/bytes.js';
+import type { Increment, LeaseId, Lifetime, PutLifetime, Value } from '../../../state-machine/index.js';
 import { checkedLockName } from '../shared/fence.js';
 import {
   base64Of,
@@ -15,6 +16,7 @@ import type { Fields, Part } from '../shared/fields.js';
 import { requireSize } from '../shared/key-body.js';
 import { parseLease, parseTtl } from '../shared/lifetime.js';
 import { checkedKey } from '../shared/read-options.js';
+import { amountsOf } from './increment-amounts.js';
 
 /* The fields that the operations of transactions and batches share. Each function throws a Problem that names the place. */
 
@@ -51,6 +53,14 @@ export function valueIn(fields: Fields, valueBytesMax: number): Value {
 export function lifetimeIn(fields: Fields): PutLifetime | undefined {
   const lifetime = newLifetimeIn(fields);
   return fields.optional('keepTtl', flagOf, false) ? { ifCreated: lifetime } : lifetime;
+}
+
+export const incrementMembers = ['key', 'by', 'min', 'max', 'ttl', 'lease'] as const;
+
+export function incrementIn(fields: Fields): Increment {
+  const key = fields.required('key', keyOf);
+  const textOfField = (name: string): string | null => fields.optional(name, (part) => decodeText(valueOf(part)), null);
+  return { key, ...checkedAt(fields.path, () => amountsOf(textOfField)), lifetime: newLifetimeIn(fields) };
 }
 
 function newLifetimeIn(fields: Fields): Lifetime | undefined {

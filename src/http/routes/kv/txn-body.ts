@@ -22,7 +22,16 @@ import {
   wholeNumber,
 } from '../shared/fields.js';
 import type { Part } from '../shared/fields.js';
-import { keyOf, leaseIdOf, lifetimeIn, lockNameOf, revisionOf, valueIn } from './operation-fields.js';
+import {
+  incrementIn,
+  incrementMembers,
+  keyOf,
+  leaseIdOf,
+  lifetimeIn,
+  lockNameOf,
+  revisionOf,
+  valueIn,
+} from './operation-fields.js';
 
 /** Members of a transaction. */
 const branches = ['if', 'then', 'else'];
@@ -33,6 +42,7 @@ const subjects = ['exists', 'value', 'modRevision', 'createRevision', 'version',
 /** Members of each kind of operation besides `op`. */
 const operationMembers = {
   put: ['key', 'value', 'encoding', 'ttl', 'lease', 'keepTtl'],
+  increment: incrementMembers,
   delete: ['key'],
   deletePrefix: ['prefix'],
   get: ['key'],
@@ -154,6 +164,8 @@ class TransactionReader {
         const lifetime = lifetimeIn(fields);
         return lifetime === undefined ? put : { ...put, lifetime };
       }
+      case 'increment':
+        return { op, ...incrementIn(fields) };
       case 'delete':
       case 'get':
         return { op, key: fields.required('key', keyOf) };

@@ -1,6 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation } from '@nestjs/swagger';
 import { ApiJsonResponse, ApiProblems, schemaRef } from '../../index.js';
+import { incrementProblems } from './increment.api-docs.js';
 import { ApiWrite, valueProblems, writeProblems } from './key.api-docs.js';
 import { transactionResultSchema, transactionSchema } from './txn.dto.js';
 import { transactionExamples } from './txn-examples.js';
@@ -21,6 +22,7 @@ export function ApiRunTransaction(): MethodDecorator {
     ApiProblems([
       ...writeProblems,
       ...valueProblems,
+      ...incrementProblems,
       'INVALID_KEY',
       'EMPTY_WRITE',
       'RESULT_TOO_LARGE',

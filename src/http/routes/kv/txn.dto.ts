@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../../lib/limits.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
+import { incrementDescription, incrementedSchema, incrementFields } from './increment.api-docs.js';
 import { itemSchema, lifetimeFields, nextKey, operationKey as key } from './key.dto.js';
 
 const number = z.int().min(0).max(Number.MAX_SAFE_INTEGER).optional();
@@ -54,6 +55,9 @@ const operationSchema = z
         ...lifetimeFields,
       })
       .meta({ id: 'PutOperation' }),
+    z
+      .strictObject({ op: z.literal('increment'), key, ...incrementFields })
+      .meta({ id: 'IncrementOperation', description: incrementDescription }),
     z.strictObject({ op: z.literal('delete'), key }).meta({ id: 'DeleteOperation' }),
     z
       .strictObject({
@@ -100,6 +104,8 @@ export const transactionSchema = z
 
 const resultSchema = z
   .union([
+    // A client takes the first branch that fits, and that of a put would drop the sum.
+    incrementedSchema,
     z.object({ revision }).meta({ id: 'PutOperationResult' }),
     z
       .object({ deleted: z.int().min(0).meta({ description: 'Number of keys deleted.' }) })

@@ -1,5 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { lengthBytes, preambleBytes } from '../../../../src/backup/backup-file.js';
 import { sessionCookie } from '../../../../src/http/requests/credentials.js';
+import { ByteReader } from '../../../../src/lib/bytes.js';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
 import { digestOf } from '../../../../src/services/auth/credentials.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
@@ -43,6 +45,14 @@ test('a cluster that can still be downgraded writes no backup that its former ve
   expect((await node.send('GET', '/backup?tokens=true', bearer(node.root))).json()).toMatchObject({
     code: 'UPGRADE_PENDING',
   });
+});
+
+test('a backup with tokens names level 8 at most, so that older versions can restore it', async () => {
+  node = await TokenNode.start();
+  const { rawPayload } = await node.send('GET', '/backup?tokens=true', bearer(node.root));
+  const header = new ByteReader(rawPayload.subarray(preambleBytes + lengthBytes));
+  const [clusterId, , , , level] = [header.text(), header.u53(), header.u53(), header.u53(), header.u53()];
+  expect([clusterId, level]).toEqual(['cluster-1', 8]);
 });
 
 test('a restored token accepts its secret, and replaces no other', async () => {

@@ -28,6 +28,7 @@ describe('while too many writes wait', () => {
     ['PUT', '/key/a', '1'],
     ['PUT', '/key/a?timeout=1s', 'no JSON: the body is not looked at'],
     ['POST', '/key', '{"a":1}'],
+    ['POST', '/increment/a', undefined],
     ['POST', '/txn', '{"then":[]}'],
     ['DELETE', '/key/a', undefined],
     ['DELETE', '/key?prefix=a', undefined],

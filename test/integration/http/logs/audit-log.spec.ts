@@ -35,14 +35,18 @@ it('there is a line for each change with who, what and how it ended, and no valu
   await ask('POST', '/key', '{"b": "a value", "c": 2}');
   await ask('DELETE', '/key?prefix=b');
   await ask('POST', '/txn', '{"then": [{"op": "put", "key": "d", "value": "a value"}, {"op": "get", "key": "a"}]}');
+  await ask('POST', '/increment/n');
+  await ask('POST', '/increment/n?max=1');
   await ask('GET', '/key/a');
-  const found = await lines(auditFile, 5);
+  const found = await lines(auditFile, 7);
   expect(found.map(({ action, on, outcome, revision }) => [action, on, outcome, revision])).toEqual([
     ['put', { key: 'a' }, 'done', 1],
     ['put', { key: 'a' }, 'CONDITION_FAILED', 1],
     ['put', { keys: ['b', 'c'], count: 2 }, 'done', 2],
     ['delete', { prefix: 'b' }, 'done', 3],
     ['txn', { writes: ['d'] }, 'done', 4],
+    ['increment', { key: 'n' }, 'done', 5],
+    ['increment', { key: 'n' }, 'OUT_OF_RANGE', 5],
   ]);
   expect(found[0]).toMatchObject({ node: 'node01', token: null, from: '127.0.0.1', time: expect.any(String) });
   expect(readFileSync(auditFile, 'utf8')).not.toContain('a value');

@@ -115,6 +115,16 @@ test('transactions', async () => {
   await expectStatus(400, 'POST /batch', { body: {} });
 });
 
+test('increments', async () => {
+  const increment = { op: 'increment', key: 'count', max: 3 };
+  await ok('POST /increment/count?by=1&ttl=1h');
+  await ok('POST /txn', { then: [increment] });
+  await ok('POST /batch', { operations: [increment, increment] });
+  await expectStatus(409, 'POST /increment/count?max=3');
+  await expectStatus(409, 'POST /txn', { body: { then: [increment] } });
+  await expectStatus(404, 'POST /increment/other?lease=1f');
+});
+
 test('schemas', async () => {
   await ok('PUT /key/typed', 'text');
   await ok('PUT /schema?key=typed', { type: 'integer', maximun: 1 });

@@ -98,6 +98,7 @@ test('every route is in the document, and nothing else', () => {
     'POST /batch',
     'POST /cluster/leader',
     'POST /cluster/level',
+    'POST /increment/{path}',
     'POST /join',
     'POST /key',
     'POST /lease',
@@ -165,7 +166,7 @@ describe('every operation', () => {
 
   test('keeps the tag after which generated clients name its class', () => {
     const roots: Readonly<Record<string, readonly string[]>> = {
-      keys: ['key', 'txn', 'batch', 'watch'],
+      keys: ['key', 'increment', 'txn', 'batch', 'watch'],
       locks: ['lock'],
       leases: ['lease'],
       schemas: ['schema'],

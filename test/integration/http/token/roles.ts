@@ -39,6 +39,7 @@ const permitted: Readonly<Record<Exclude<Role, 'admin'>, readonly string[]>> = {
   reader: forReaders,
   writer: [
     ...forReaders,
+    'POST /increment/{path}',
     'POST /key',
     'DELETE /key',
     'PUT /key/{path}',

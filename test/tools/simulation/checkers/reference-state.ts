@@ -184,6 +184,7 @@ export class ReferenceState {
     switch (command.kind) {
       case 'put':
         return [...command.entries].map((entry) => entry.key);
+      case 'increment':
       case 'delete':
         return [command.key];
       case 'deletePrefix':

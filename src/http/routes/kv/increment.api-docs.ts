@@ -1,0 +1,47 @@
+import { applyDecorators } from '@nestjs/common';
+import { ApiOperation } from '@nestjs/swagger';
+import { z } from 'zod';
+import { ApiJsonResponse, ApiOption, ApiProblems } from '../../index.js';
+import type { ProblemCode } from '../../index.js';
+import { revision } from '../shared/common.dto.js';
+import { ApiLifetime, ApiPath, ApiWrite, writeProblems } from './key.api-docs.js';
+import { lifetimeFields } from './key.dto.js';
+
+const amounts = {
+  by: 'What to add; it can be negative. Default: 1.',
+  min: 'Refuses a sum below this with `OUT_OF_RANGE`.',
+  max: 'Refuses a sum above this with `OUT_OF_RANGE`.',
+};
+
+const amount = (description: string): z.ZodOptional<z.ZodInt> => z.int().optional().meta({ description });
+
+export const incrementDescription =
+  'Adds to the integer of a key. A missing key counts as 0. `ttl` and `lease` apply only if the key is created.';
+
+/** Of an increment in a transaction or a batch. */
+export const incrementFields = {
+  by: amount(amounts.by),
+  min: amount(amounts.min),
+  max: amount(amounts.max),
+  ttl: lifetimeFields.ttl,
+  lease: lifetimeFields.lease,
+};
+
+export const incrementProblems: readonly ProblemCode[] = ['OUT_OF_RANGE', 'NOT_AN_INTEGER'];
+
+export const incrementedSchema = z
+  .object({ value: z.int().meta({ description: 'The sum.' }), revision })
+  .meta({ id: 'IncrementResult', examples: [{ value: 47, revision: 42 }] });
+
+/** `POST /increment/{path}`. */
+export function ApiIncrement(): MethodDecorator {
+  return applyDecorators(
+    ApiOperation({ summary: 'Increment a key', description: incrementDescription }),
+    ApiPath('visits'),
+    ...Object.entries(amounts).map(([name, description]) => ApiOption(name, description, { type: 'integer' })),
+    ApiJsonResponse('Incremented.', incrementedSchema),
+    ApiLifetime(),
+    ApiWrite(),
+    ApiProblems([...writeProblems, ...incrementProblems, 'INVALID_KEY', 'LEASE_NOT_FOUND', 'SCHEMA_VIOLATION']),
+  );
+}
