@@ -16,6 +16,7 @@ const texts: Check = [
 ];
 const yesOrNo: Check = [(value) => typeof value === 'boolean', 'true or false'];
 const revision: Check = [(value) => Number.isSafeInteger(value) && (value as number) >= 0, 'a revision (an integer)'];
+const integer: Check = [Number.isSafeInteger, 'an integer within ±Number.MAX_SAFE_INTEGER'];
 const count: Check = [(value) => Number.isSafeInteger(value) && (value as number) > 0, 'an integer above 0'];
 const positive: Check = [(value) => isNumber(value) && value > 0, 'a number above 0, in milliseconds'];
 const zeroOrMore: Check = [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'];
@@ -29,6 +30,7 @@ const checks = {
   attempts: count,
   before: revision,
   bumpRevision: count,
+  by: integer,
   cron: text,
   deadlineMs: positive,
   delimiter: [(value) => isText(value) && value !== '', "a non-empty string, such as '/'"],
@@ -54,6 +56,8 @@ const checks = {
   lease: text,
   level: [(value) => ['stale', 'default', 'consistent'].includes(String(value)), "'stale', 'default' or 'consistent'"],
   limit: count,
+  max: integer,
+  min: integer,
   minRevision: revision,
   namespace: text,
   nested: yesOrNo,

@@ -120,11 +120,11 @@ export interface ClientOptions {
    * Whether this client's writes to one key take effect in the order of the calls. That includes `putMany`,
    * `deletePrefix` and `txn`. With `false`, they are sent in parallel. Default: true.
    *
-   * To keep the order, a key has one request in progress at a time. The calls of `put` and `delete` that wait for it
-   * share the next request, up to 256 calls or 256 KiB, if they have the same timeout. These batches adapt to a slow
-   * link, but can time out if the link suddenly drops below about 400 kbit/s. Other writes, such as `txn`, `putMany`
-   * and `putRaw`, take one round trip each. Unless you set `timeoutMs`, a write does not time out while the writes
-   * ahead of it keep succeeding.
+   * To keep the order, a key has one request in progress at a time. The calls of `put`, `increment` and `delete` that
+   * wait for it share the next request, up to 256 calls or 256 KiB, if they have the same timeout. These batches adapt
+   * to a slow link, but can time out if the link suddenly drops below about 400 kbit/s. Other writes, such as `txn`,
+   * `putMany` and `putRaw`, take one round trip each. Unless you set `timeoutMs`, a write does not time out while the
+   * writes ahead of it keep succeeding.
    */
   readonly ordering?: boolean | undefined;
   /**

@@ -49,13 +49,14 @@ export { CachedKeys } from './watching/cached-keys.js';
 export type { CacheOptions } from './watching/cached-keys.js';
 export type { WatchEvent, WatchOptions } from './watching/watch.js';
 export { Writer } from './writer.js';
-export type { Condition, DeleteOptions, Lifetime, PutOptions } from './writer.js';
+export type { Condition, DeleteOptions, IncrementOptions, Lifetime, PutOptions } from './writer.js';
 export type {
   Change,
   Deleted,
   FolderPage,
   History,
   Holder,
+  Incremented,
   Item,
   LeaseDetails,
   LeasePage,

@@ -16,16 +16,16 @@ export function survivesInPath(key: string): boolean {
 const plainKey = /^[A-Za-z0-9_-]+(?:\/[A-Za-z0-9_-]+)*$/;
 
 /**
- * The path of a key. Slashes stay readable where nobody on the way changes them: parts that are empty or dots are removed by browsers and
+ * The path of a key under a route. Slashes stay readable where nobody on the way changes them: parts that are empty or dots are removed by browsers and
  * proxies.
  */
-export function pathOf(key: string): string {
+export function pathOf(key: string, route: 'key' | 'increment' | 'lock' = 'key'): string {
   requireText('A key', key);
   if (plainKey.test(key)) {
-    return `/key/${key}`;
+    return `/${route}/${key}`;
   }
   const parts = key.split('/').map(encode);
-  return `/key/${parts.join(survivesInPath(key) ? '/' : '%2F')}`;
+  return `/${route}/${parts.join(survivesInPath(key) ? '/' : '%2F')}`;
 }
 
 /** @throws RaftdbError if the text is not well-formed. */

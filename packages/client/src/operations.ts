@@ -4,7 +4,7 @@ import type { JsonFormat } from './json-format.js';
 import type { Operation } from './requests/call.js';
 import { toBase64 } from './values/bytes.js';
 
-/* Gets, puts and deletes as operations of a batch. Their JSON is made only if they join one. */
+/* Gets, puts, increments and deletes as operations of a batch. Their JSON is made only if they join one. */
 
 /** The limit of the nodes. */
 const valueDepthMax = 128;
@@ -64,6 +64,15 @@ export function putOperation(target: WriteTarget, value: string | Uint8Array, fo
     );
   };
   return { level: null, toJson, bodyOf: ({ revision }) => ({ revision }) };
+}
+
+/** @param members - Its amounts, lifetime and fence. */
+export function incrementOperation(key: string, members: Readonly<Record<string, unknown>>): Operation {
+  return {
+    level: null,
+    toJson: () => `{"op":"increment","key":${JSON.stringify(key)}${membersOf(members)}}`,
+    bodyOf: ({ value, revision }) => ({ value, revision }),
+  };
 }
 
 export function deleteOperation(target: WriteTarget): Operation {

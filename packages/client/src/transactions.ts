@@ -23,6 +23,15 @@ export type Operation =
       readonly lease?: string | undefined;
       readonly keepTtl?: boolean | undefined;
     }
+  | {
+      readonly op: 'increment';
+      readonly key: string;
+      readonly by?: number | undefined;
+      readonly min?: number | undefined;
+      readonly max?: number | undefined;
+      readonly ttl?: string | undefined;
+      readonly lease?: string | undefined;
+    }
   | { readonly op: 'delete' | 'get'; readonly key: string }
   | { readonly op: 'deletePrefix'; readonly prefix: string }
   | {
@@ -43,6 +52,7 @@ export interface Transaction {
 
 export type OperationResult =
   | { readonly revision: number }
+  | { readonly revision: number; readonly value: number }
   | { readonly deleted: number }
   | { readonly item: Item | null }
   | { readonly items: readonly Item[]; readonly next: string | null }
@@ -61,9 +71,15 @@ export function targetsOf(transaction: Transaction): WriteTargets {
   const operations = operationsOf(transaction);
   const isText = (name: unknown): boolean => typeof name === 'string';
   return {
-    keys: operations.flatMap((each) => (each.op === 'put' || each.op === 'delete' ? each.key : [])).filter(isText),
+    keys: operations
+      .flatMap((each) => (each.op === 'put' || each.op === 'increment' || each.op === 'delete' ? each.key : []))
+      .filter(isText),
     prefixes: operations.flatMap((each) => (each.op === 'deletePrefix' ? each.prefix : [])).filter(isText),
   };
+}
+
+export function hasIncrement(transaction: Transaction): boolean {
+  return operationsOf(transaction).some(({ op }) => op === 'increment');
 }
 
 function operationsOf({ then, else: otherwise }: Transaction): Operation[] {

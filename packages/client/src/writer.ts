@@ -1,17 +1,18 @@
-import type { Deleted, Written } from '../../../src/api/answers.js';
+import type { Deleted, Incremented, Written } from '../../../src/api/answers.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { hasCode, RaftdbError } from './errors.js';
+import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
 import { Namespace } from './namespace.js';
-import { deleteOperation, lifetimeOf, putOperation } from './operations.js';
+import { deleteOperation, incrementOperation, lifetimeOf, putOperation } from './operations.js';
 import type { Call, CallOptions } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
-import { targetsOf } from './transactions.js';
+import { hasIncrement, targetsOf } from './transactions.js';
 import type { Operation, Transaction, TransactionAnswer } from './transactions.js';
 import { decodeUtf8, isBytes } from './values/bytes.js';
 import { jsonOf } from './values/checked-json.js';
-import { explainKeepTtl, explainOlderNode, predatesBytes } from './values/older-nodes.js';
+import { explainIncrement, explainKeepTtl, explainOlderNode, predatesBytes } from './values/older-nodes.js';
 import { transactionJson } from './values/transaction-json.js';
 
 /** When a written key expires. Without either option, it is permanent. */
@@ -41,6 +42,15 @@ export interface PutOptions extends CallOptions, Lifetime, Condition {
   readonly keepTtl?: boolean | undefined;
 }
 
+export interface IncrementOptions extends CallOptions, Lifetime {
+  /** What to add; it can be negative. Default: 1. */
+  readonly by?: number | undefined;
+  /** Refuses a sum below this. */
+  readonly min?: number | undefined;
+  /** Refuses a sum above this. */
+  readonly max?: number | undefined;
+}
+
 export interface DeleteOptions extends CallOptions, Condition {}
 
 /** The lock under which all writes of a writer count. */
@@ -67,6 +77,7 @@ const transactionOperationsMax = 128;
 
 const lifetimeNames = ['ttl', 'lease'] as const;
 const conditionNames = ['ifMissing', 'ifRevision'] as const;
+const incrementNames = ['by', 'min', 'max', ...lifetimeNames, ...callNames] as const;
 const putNames = [...lifetimeNames, 'keepTtl', ...conditionNames, ...callNames] as const;
 
 /** Writes keys. Each write takes effect once, however often it has to be sent. */
@@ -186,6 +197,34 @@ export class Writer {
   }
 
   /**
+   * Adds to the integer of a key, and returns the sum as `value`. A missing key counts as 0. `ttl` and `lease` apply
+   * only if the key is created. It needs feature level 9. See `docs/reference/api.md#increments`.
+   *
+   * @throws RaftdbError `OUT_OF_RANGE` if the sum would break a bound, with the current value in `details.value`.
+   *   `NOT_AN_INTEGER` if the key holds anything else.
+   */
+  async increment(key: string, options: IncrementOptions = {}): Promise<Incremented> {
+    checkOptions('increment', options, incrementNames);
+    const { by, min, max, ttl, lease } = options;
+    const members = { by, min, max, ttl, lease };
+    const full = this.keyNames.full(key);
+    // A sum is no stored value, so the program's format does not apply to it.
+    if (!survivesInPath(full)) {
+      const { results } = await this.transact({ then: [{ op: 'increment', key, ...members }] }, options, JSON);
+      // The nodes remember so short a result.
+      return results?.[0] as Incremented;
+    }
+    const path = pathOf(full, 'increment') + this.queryOf(members);
+    const operation = incrementOperation(full, { ...members, ...this.under });
+    const written = this.write<Incremented>(
+      options,
+      { method: 'POST', path, operation, targets: { keys: [full] } },
+      JSON,
+    );
+    return written.catch(explainIncrement);
+  }
+
+  /**
    * Deletes one key. The result has `deleted: 0` if the key was missing.
    *
    * @throws RaftdbError `CONDITION_FAILED` if `ifRevision` or `ifMissing` does not hold.
@@ -224,21 +263,25 @@ export class Writer {
   /** Reads and writes several keys atomically, under conditions. See `docs/reference/transactions.md`. */
   async txn(transaction: Transaction, options: TransactionOptions = {}): Promise<TransactionAnswer> {
     checkOptions('txn', options, callNames);
-    const full = this.keyNames.fullTransaction(transaction);
-    const body = transactionJson(full, this.requester.format);
-    const written = this.write<TransactionAnswer>(options, {
-      method: 'POST',
-      path: `/txn${this.queryOf({})}`,
-      body,
-      headers: options.fenceHeaders,
-      targets: targetsOf(full),
-    });
-    return this.keyNames.relativeResults(await written.catch(explainOlderNode).catch(explainKeepTtl));
+    return this.transact(transaction, options);
   }
 
-  /** Every write passes through here. */
-  protected sendWrite<Body>(call: Call): Promise<Body> {
-    return this.requester.withValues<Body>(call);
+  /** Every write passes through here. @param format - For the response. Default: that of the client. */
+  protected sendWrite<Body>(call: Call, format?: JsonFormat): Promise<Body> {
+    return this.requester.withValues<Body>(call, format);
+  }
+
+  private async transact(
+    transaction: Transaction,
+    options: TransactionOptions,
+    format?: JsonFormat,
+  ): Promise<TransactionAnswer> {
+    const full = this.keyNames.fullTransaction(transaction);
+    const body = transactionJson(full, this.requester.format);
+    const call = { method: 'POST', path: `/txn${this.queryOf({})}`, body, headers: options.fenceHeaders } as const;
+    const written = this.write<TransactionAnswer>(options, { ...call, targets: targetsOf(full) }, format);
+    const explained = hasIncrement(full) ? written.catch(explainIncrement) : written;
+    return this.keyNames.relativeResults(await explained.catch(explainOlderNode).catch(explainKeepTtl));
   }
 
   private putAtPath(
@@ -288,11 +331,12 @@ export class Writer {
   private write<Body>(
     { signal, timeoutMs }: CallOptions,
     { method, path, body, headers, operation, targets }: Omit<Call, 'kind'>,
+    format?: JsonFormat,
   ): Promise<Body> {
     const { startingWatches } = this.requester;
     const after = startingWatches.size === 0 ? undefined : Promise.all(startingWatches);
     const idempotencyKey = this.requester.newIdempotencyKey();
-    return this.sendWrite<Body>({
+    const call: Call = {
       kind: 'write',
       method,
       path,
@@ -304,7 +348,8 @@ export class Writer {
       after,
       operation,
       targets,
-    });
+    };
+    return this.sendWrite<Body>(call, format);
   }
 
   private jsonOf(value: unknown, place?: string): string {

@@ -11,7 +11,7 @@ import { ResumingWatch } from './resuming-watch.js';
 
 /**
  * Performs the requests of other programs with a client's failover, idempotency keys, expiries and credentials, and returns the responses
- * of the nodes. It knows the routes for keys, transactions, batches, leases, locks and watches. `raftctl proxy` is its only user.
+ * of the nodes. It knows the routes for keys, increments, transactions, batches, leases, locks and watches. `raftctl proxy` is its only user.
  */
 export class Forwarder {
   private readonly parts: ClientParts;

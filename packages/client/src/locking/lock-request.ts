@@ -156,5 +156,5 @@ export function releaseLock(requester: Requester, owner: Scope, { name, fence, t
 
 /** The path of a lock. */
 export function lockPath(name: string): string {
-  return `/lock${pathOf(name).slice('/key'.length)}`;
+  return pathOf(name, 'lock');
 }

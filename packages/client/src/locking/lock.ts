@@ -1,5 +1,6 @@
 import { hasCode, RaftdbError } from '../errors.js';
 import { survivesInPath } from '../keys.js';
+import type { JsonFormat } from '../json-format.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { Namespace } from '../namespace.js';
 import type { Call } from '../requests/call.js';
@@ -13,7 +14,8 @@ import type { Grant } from './lock-request.js';
 
 /**
  * A lock that this client holds. It has the client's methods {@link put}, {@link putRaw}, {@link putMany},
- * {@link delete}, {@link deletePrefix} and {@link txn}. These writes succeed only while the lock is held.
+ * {@link increment}, {@link delete}, {@link deletePrefix} and {@link txn}. These writes succeed only while the lock is
+ * held.
  */
 export class HeldLock extends Writer {
   /** The name of the lock. */
@@ -74,12 +76,12 @@ export class HeldLock extends Writer {
     this.lease.safe.throwIfAborted();
   }
 
-  protected override async sendWrite<Body>(call: Call): Promise<Body> {
+  protected override async sendWrite<Body>(call: Call, format?: JsonFormat): Promise<Body> {
     const { safe } = this.lease;
     const scope = call.signal === undefined ? null : safe.child(call.signal);
     const headers = { ...this.grant.headers, ...call.headers };
     try {
-      return await super.sendWrite<Body>({ ...call, headers, signal: scope ?? safe });
+      return await super.sendWrite<Body>({ ...call, headers, signal: scope ?? safe }, format);
     } catch (error) {
       // The reason of the caller's signal can be the loss of another lock.
       if (hasCode(error, 'LOCK_LOST') && error.status !== null) {

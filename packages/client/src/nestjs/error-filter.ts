@@ -38,7 +38,7 @@ function statusOf(error: RaftdbError): HttpStatus | null {
   if (error.mayHaveHappened) {
     return HttpStatus.GATEWAY_TIMEOUT;
   }
-  if (error.code === 'LOCKED' || error.code === 'CONDITION_FAILED') {
+  if (['LOCKED', 'CONDITION_FAILED', 'OUT_OF_RANGE'].includes(error.code)) {
     return HttpStatus.CONFLICT;
   }
   return error.code === 'LOCK_LOST' || isStoreFull(error) || isTransient(error) ? HttpStatus.SERVICE_UNAVAILABLE : null;

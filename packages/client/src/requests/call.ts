@@ -69,7 +69,7 @@ export interface WriteTargets {
   readonly prefixes?: readonly string[];
 }
 
-/** A get, put or delete as a part of `POST /batch`. */
+/** A get, put, increment or delete as a part of `POST /batch`. */
 export interface Operation {
   /** The read level; null for a write. */
   readonly level: string | null;

@@ -12,9 +12,11 @@ import type { Verdict } from './verdict.js';
  */
 const finalRoutes: Readonly<Partial<Record<ErrorCode, readonly string[]>>> = {
   CONDITION_FAILED: ['key'],
+  OUT_OF_RANGE: ['increment', 'txn'],
+  NOT_AN_INTEGER: ['increment', 'txn'],
   // At `/lock`, an earlier attempt may have acquired or released the lock.
-  LOCK_LOST: ['key', 'txn'],
-  // Another attempt of a transaction may take a branch without that lease.
+  LOCK_LOST: ['key', 'increment', 'txn'],
+  // Another attempt of a transaction may take a branch without that lease, and one of an increment may find the key.
   LEASE_NOT_FOUND: ['key'],
   LOCKED: [],
 };

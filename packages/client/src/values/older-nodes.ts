@@ -5,6 +5,7 @@ const unknownRaw = /^This route (?!.*\braw\b)/;
 const unknownEncoding = /\.encoding: (?:Unknown field|There is no such member)(?=.*\bvalue\b)(?!.*\bencoding\b)/;
 const unknownKeepTtl =
   /(?:^This route |(?:^|\.keepTtl: )(?:Unknown field|There is no such member)(?=.*\bvalue\b))(?!.*\bkeepTtl\b)/;
+const unknownIncrement = /(?:^|\.op: )Send one of (?=.*"put")(?!.*"increment")/;
 
 /** Whether a node refused a write because it knows neither `?raw` nor bytes values. No attempt of that write has happened. */
 export function predatesBytes(error: unknown): error is RaftdbError {
@@ -24,6 +25,17 @@ export function explainKeepTtl(cause: unknown): never {
   throw hasCode(cause, 'INVALID_PARAMETER') && unknownKeepTtl.test(cause.message)
     ? upgradePending(message, cause)
     : cause;
+}
+
+/** Whether a node refused an operation of a batch or a transaction because it knows no increments. */
+export function predatesIncrements(error: unknown): error is RaftdbError {
+  return hasCode(error, 'INVALID_PARAMETER') && unknownIncrement.test(error.message);
+}
+
+/** Rethrows the error of a write with an increment, as `UPGRADE_PENDING` if the node is too old for that. */
+export function explainIncrement(cause: unknown): never {
+  const message = 'Increments need raftdb 0.8.0 or later; nothing was changed. Upgrade all nodes.';
+  throw hasCode(cause, 'NOT_FOUND') || predatesIncrements(cause) ? upgradePending(message, cause) : cause;
 }
 
 function upgradePending(message: string, cause: RaftdbError): RaftdbError {

@@ -114,3 +114,40 @@ it('does not send keepTtl: false', async () => {
   await client.txn({ then: [{ op: 'put', key: 'k', value: 1, keepTtl: false }] });
   expect(JSON.stringify(sent)).not.toContain('keepTtl');
 });
+
+describe('a node of 0.7.0', () => {
+  const unknownOp = 'Send one of "get", "put", "delete".';
+  const respond = (request: Sent): Response => {
+    if (request.path.startsWith('/batch')) {
+      const { operations } = JSON.parse(String(bodyOf(request))) as { operations: object[] };
+      const detail = `operations[0].op: ${unknownOp}`;
+      return Response.json({ results: operations.map(() => ({ status: 400, code: 'INVALID_PARAMETER', detail })) });
+    }
+    return request.path.startsWith('/txn') ? invalid(`then[0].op: ${unknownOp}`) : problem(404, 'NOT_FOUND');
+  };
+  const burst = (client: RaftdbClient) =>
+    Promise.all(['a', 'b', 'c'].map((key) => client.increment(key).catch((error: unknown) => error)));
+
+  it('refuses increments with UPGRADE_PENDING, alone, in a batch and in a transaction', async () => {
+    const { client, sent } = scriptedClient(respond, { batching: true });
+    const pending = { code: 'UPGRADE_PENDING', mayHaveHappened: false };
+    expect(await outcomeAfter(1000, burst(client))).toMatchObject([pending, pending, pending]);
+    expect(sent.some((request) => String(bodyOf(request)).includes('"increment"'))).toBe(true);
+    await expect(client.increment('a//b')).rejects.toMatchObject(pending);
+    await expect(client.txn({ then: [{ op: 'add' } as never] })).rejects.toMatchObject({ code: 'INVALID_PARAMETER' });
+  });
+
+  it('leaves the outcome of a batch unknown if a newer node may still apply it', async () => {
+    let attempts = 0;
+    const isFirstBatch = (request: Sent) => String(bodyOf(request)).includes('"increment"') && (attempts += 1) === 1;
+    const { client } = scriptedClient(
+      (request) => (isFirstBatch(request) ? problem(504, 'OUTCOME_UNKNOWN') : respond(request)),
+      { batching: true },
+    );
+    expect(await outcomeAfter(1000, burst(client))).toMatchObject([
+      {},
+      { mayHaveHappened: true },
+      { mayHaveHappened: true },
+    ]);
+  });
+});

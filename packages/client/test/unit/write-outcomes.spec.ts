@@ -52,6 +52,7 @@ it.each([
 
 const calls = {
   put: (client: RaftdbClient) => client.put('a', 1),
+  increment: (client: RaftdbClient) => client.increment('a'),
   txn: (client: RaftdbClient) => client.txn({ then: [] }),
   lease: (client: RaftdbClient) => client.lease('1h'),
   lock: (client: RaftdbClient) => client.lock('l', { waitMs: 0 }, () => undefined),
@@ -64,6 +65,11 @@ it.each([
   ['txn', 'LOCK_LOST', false, 'a fence holds for all branches'],
   ['put', 'LEASE_NOT_FOUND', false, 'a lease never returns'],
   ['txn', 'LEASE_NOT_FOUND', true, 'another branch may need no lease'],
+  ['increment', 'OUT_OF_RANGE', false, 'the nodes remember it'],
+  ['increment', 'NOT_AN_INTEGER', false, 'the nodes remember it'],
+  ['txn', 'OUT_OF_RANGE', false, 'the nodes remember it'],
+  ['increment', 'LOCK_LOST', false, 'a fence never returns'],
+  ['increment', 'LEASE_NOT_FOUND', true, 'the key may exist by then'],
   ['lease', 'LEASE_NOT_FOUND', true, 'it was granted and has expired'],
   ['lock', 'LOCKED', true, 'the lock may become free'],
   ['lock', 'LOCK_LOST', true, 'it was granted and has expired'],

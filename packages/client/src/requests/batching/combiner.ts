@@ -22,7 +22,7 @@ interface Group {
 }
 
 /**
- * Combines concurrent gets, puts and deletes into batches (ADR 31). A call leaves at once unless another of its group is in progress.
+ * Combines concurrent calls for single keys into batches (ADR 31). A call leaves at once unless another of its group is in progress.
  * Otherwise it waits for the end of the turn, and travels with the calls that are made until its batch is sent.
  *
  * The callers of a batch get their results together, and usually call again together. The first of them therefore waits for a microtask:
