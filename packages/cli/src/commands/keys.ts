@@ -14,6 +14,7 @@ import { counted, shortened, write } from '../output/output.js';
 import { textOf } from '../output/values.js';
 import { listDeleted } from '../recovery/deleted-keys.js';
 import { addDeleteCommand } from './delete.js';
+import { addIncrementCommand } from './increment.js';
 import { addPutCommand } from './put.js';
 
 interface ReadFlags {
@@ -55,6 +56,7 @@ export function addKeyCommands(program: Command): void {
   ).action(withClient<GetFlags>(get));
 
   addPutCommand(program);
+  addIncrementCommand(program);
   addDeleteCommand(program);
 
   addReading(

@@ -30,6 +30,15 @@ Examples:
   raftctl put tls/keystore --file keystore.p12
   echo blue | raftctl put app/color`;
 
+export const incrementHelp = `
+Exit code:
+  increment exits with 4 and changes nothing if the sum would break a bound, or if the key holds
+  anything but an integer. To set a counter, use put with --json.
+
+Examples:
+  raftctl increment app/builds
+  raftctl increment app/seats --by -2 --min -10`;
+
 export const deleteHelp = `
 Prefixes:
   del --prefix shop deletes every key that begins with shop, including shop-admin/. At a terminal,

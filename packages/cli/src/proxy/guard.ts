@@ -7,6 +7,7 @@ import { Refusal } from './refusal.js';
 const routes: readonly (readonly [path: RegExp, methods: string])[] = [
   [/^\/key$/, 'DELETE, GET, HEAD, POST'],
   [/^\/key\//, 'DELETE, GET, HEAD, PUT'],
+  [/^\/increment\//, 'POST'],
   [/^\/(?:txn|batch|lease)$/, 'POST'],
   [/^\/lease\/[^/]+$/, 'DELETE, GET, HEAD'],
   [/^\/lease\/[^/]+\/keepalive$/, 'POST'],
@@ -29,7 +30,7 @@ export function admit({ method = '', url = '', headers }: IncomingMessage): stri
   if (allow === undefined) {
     throw new Refusal(
       'FORBIDDEN',
-      'The proxy serves only /key, /txn, /batch, /lease, /lock and /watch. Call a node for other routes.',
+      'The proxy serves only /key, /increment, /txn, /batch, /lease, /lock and /watch. Call a node for other routes.',
     );
   }
   if (!allow.split(', ').includes(method)) {

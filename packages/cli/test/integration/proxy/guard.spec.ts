@@ -33,6 +33,7 @@ test('of all operations of the API, it forwards those for data', async () => {
   expect(forwarded).toEqual({
     '/key': 'delete get post',
     '/key/{path}': 'delete get head put',
+    '/increment/{path}': 'post',
     '/txn': 'post',
     '/batch': 'post',
     '/watch': 'get',

@@ -20,6 +20,7 @@ async function isFree(): Promise<boolean> {
 test.each([
   ['PUT /key/a', '1', { 'if-none-match': '*' }],
   ['PUT /key/a', '1', { 'idempotency-key': 'mine', 'idempotency-retention': '1ms' }],
+  ['POST /increment/a', '', {}],
   ['POST /txn', '{"then": [{"op": "put", "key": "a", "value": 1}]}', {}],
   ['POST /batch', '{"operations": [{"op": "put", "key": "a", "value": 1}]}', {}],
 ])('%s takes effect once although its response is lost: %s %j', async (line, body, headers) => {
