@@ -25,7 +25,7 @@ these are all paths that a token for keys is good for, and none that takes an ad
 {{- if has .host.host (include "raftdb.openHosts" .root | fromJsonArray) }}
 {{- $paths = list "/" }}
 {{- else if include "raftdb.tokenSecret" .root }}
-{{- $paths = list "/key" "/txn" "/batch" "/lease" "/lock" "/watch" "/discovery" "/probe" "/token/self" }}
+{{- $paths = list "/key" "/increment" "/txn" "/batch" "/lease" "/lock" "/watch" "/discovery" "/probe" "/token/self" }}
 {{- else }}
 {{- $paths = list "/key" }}
 {{- end }}
