@@ -15,6 +15,7 @@ const aims: Partial<Record<Situation, Partial<Run>>> = {
   staleTicketPublished: { faults: ['staleTicket'] },
   copyReportedError: { workload: 'single', faults: ['narrowToken'] },
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },
+  lockRetryForbidden: { workload: 'transfers', faults: ['narrowToken'] },
   closeDuringBatch: { workload: 'bursts', faults: ['slowResponses', 'close'] },
   jobRepeated: { workload: 'jobs', faults: ['rebuild', 'restore'] },
   jobRecordedAfterLoss: { workload: 'jobs', faults: ['crashAll'] },

@@ -9,13 +9,16 @@ export function batchBody(inputs: Inputs): string {
 }
 
 function operation(inputs: Inputs, valueBytesMax: number): string {
-  const op = inputs.oneOf(['get', 'put', 'put', 'delete']);
+  const op = inputs.oneOf(['get', 'put', 'put', 'increment', 'delete']);
   const key = inputs.key();
   if (op === 'get') {
     return (
       inputs.rarely(['null', '[]', '{}']) ??
       JSON.stringify({ op, key, ...inputs.maybe(0.3, { revision: inputs.revision() }) })
     );
+  }
+  if (op === 'increment') {
+    return JSON.stringify({ op, key, ...inputs.increment(), ...inputs.maybe(0.1, inputs.recent(inputs.fences)) });
   }
   const ifRevision = inputs.oneOf(['*', 0, inputs.revision()]);
   const write = { op, key, ...inputs.maybe(0.2, { ifRevision }), ...inputs.maybe(0.1, inputs.recent(inputs.fences)) };

@@ -5,7 +5,17 @@ import { pick, spread } from '../../support/draw.js';
 import { oddKeys } from '../../support/state-machine/commands.js';
 import { randomFile } from '../../support/files.js';
 
-const scalars = ['1', '-0.0e+999', 'null', 'true', '""', '"é€😀"', '"\\ud83d\\ude00\\u0000"', '{ "€€" :\n["ü", 2.50]}'];
+const scalars = [
+  '1',
+  '-9007199254740991',
+  '-0.0e+999',
+  'null',
+  'true',
+  '""',
+  '"é€😀"',
+  '"\\ud83d\\ude00\\u0000"',
+  '{ "€€" :\n["ü", 2.50]}',
+];
 
 /** Draws the parts of requests. Most are valid, and many are at a limit or just beyond it. */
 export class Inputs {
@@ -69,14 +79,29 @@ export class Inputs {
     );
   }
 
-  /** The members that give a key a lease or a time to live, if any. */
   /** As the member of an operation. */
   keepTtl(): { readonly keepTtl?: boolean } {
     return this.maybe(0.2, { keepTtl: true });
   }
 
+  /** The members that give a key a lease or a time to live, if any. */
   lifetime(): { readonly lease?: string; readonly ttl?: string } {
     return this.oneOf([{}, { lease: this.lease() }, { lease: this.lease() }, { ttl: this.ttl() }]);
+  }
+
+  /** The members of an increment besides its key. */
+  increment(): {
+    readonly by?: number;
+    readonly min?: number;
+    readonly max?: number;
+    readonly lease?: string;
+    readonly ttl?: string;
+  } {
+    const widest = Number.MAX_SAFE_INTEGER;
+    const amount = (): number => this.rarely([0.5, widest + 1, -1e300]) ?? this.oneOf([0, 1, 2, 9, 2 ** 32, widest]);
+    const by = amount() * this.oneOf([1, -1]);
+    const bounds = { ...this.maybe(0.3, { min: -amount() }), ...this.maybe(0.3, { max: amount() }) };
+    return { ...this.maybe(0.7, { by }), ...bounds, ...this.lifetime() };
   }
 
   revision(): number {

@@ -71,6 +71,11 @@ const withoutInput = [
 const operations: readonly (readonly [weight: number, operation: string, draw: Draw])[] = [
   [30, 'PUT /key/{path}', putKey],
   [15, 'POST /key', (inputs) => ({ query: writeQuery(inputs), body: manyKeys(inputs) })],
+  [
+    12,
+    'POST /increment/{path}',
+    (inputs) => ({ name: inputs.key(), query: { timeout: 1, ...inputs.increment(), ...fence(inputs) } }),
+  ],
   [8, 'DELETE /key/{path}', (inputs) => ({ ...oneKey(inputs), query: fence(inputs) })],
   [4, 'DELETE /key', (inputs) => ({ query: { prefix: inputs.prefix(), ...fence(inputs) } })],
   [15, 'GET /key/{path}', readKey],

@@ -3,7 +3,7 @@ import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax
 import { keyBytesMax } from '../../../src/lib/keys.js';
 import type { Inputs } from './inputs.js';
 
-const kinds = ['put', 'delete', 'deletePrefix', 'get', 'list'] as const;
+const kinds = ['put', 'increment', 'delete', 'deletePrefix', 'get', 'list'] as const;
 
 /** A body of `POST /txn`. */
 export function transactionBody(inputs: Inputs): string {
@@ -78,6 +78,10 @@ class TransactionWriter {
           inputs.withAnyValue(valueBytesMax),
         ];
         return () => withValue({ op, key: target(), ...lifetime });
+      }
+      case 'increment': {
+        const members = inputs.increment();
+        return () => JSON.stringify({ op, key: target(), ...members });
       }
       case 'delete':
         return () => JSON.stringify({ op, key: target() });

@@ -37,6 +37,7 @@ export type Check =
   | 'watch-order'
   | 'write-order'
   | 'update'
+  | 'counter'
   | 'renewal'
   | 'registration'
   | 'discovery'

@@ -11,6 +11,7 @@ export const workloads = [
   'failover',
   'jobs',
   'semaphore',
+  'counters',
 ] as const;
 
 export type Workload = (typeof workloads)[number];

@@ -40,6 +40,7 @@ export async function playScenario(world: World, schedule: Schedule): Promise<vo
   world.enter('idle');
   await clock.sleep(world.lateRequests.lastArrivalMs + serveMsMax - clock.nowMs);
   world.writes.finish();
+  world.counters.finish();
 }
 
 /** A restore or a removal whose call has failed can still take effect. The quiet time then begins again. */

@@ -1,6 +1,7 @@
 import type { Entry } from '../../../src/raft/index.js';
 import { decodeCommand } from '../../../src/state-machine/index.js';
 import { CallCheck } from './checks/call-check.js';
+import { CounterCheck } from './checks/counter-check.js';
 import { UpdateCheck } from './checks/update-check.js';
 import { JobCheck } from './checks/job-check.js';
 import { LockCheck } from './checks/lock-check.js';
@@ -71,6 +72,7 @@ export class World {
   readonly jobs = new JobCheck(this);
   readonly permits = new SemaphoreCheck(this);
   readonly updates = new UpdateCheck(this);
+  readonly counters = new CounterCheck(this);
   readonly membership = new MembershipCheck(this);
   readonly permissions = new PermissionCheck(this);
   readonly transactions = new TransactionCheck(this);
@@ -167,6 +169,7 @@ export class World {
     this.calls.onServed(served);
     this.locks.onServed(served);
     this.writes.onServed(served);
+    this.counters.onServed(served);
   }
 
   private onRevision(revision: Revision): void {
@@ -177,6 +180,7 @@ export class World {
       this.locks.onChange(change);
       this.writes.onChange(change, revision);
       this.updates.onChange(change);
+      this.counters.onChange(change, revision.revision);
       this.jobs.onChange(change);
       this.progress.onChange(change);
     }

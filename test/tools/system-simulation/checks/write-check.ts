@@ -9,7 +9,7 @@ import type { World } from '../world.js';
 import { requireUnexpired } from './expiry-check.js';
 
 /** The store does not remember these refusals under the idempotency key. */
-const forgottenStatuses = [401, 403, 404, 429, 503, 507];
+export const forgottenStatuses = [401, 403, 404, 429, 503, 507];
 
 export interface Caller {
   readonly program: Program;

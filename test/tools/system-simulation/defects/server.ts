@@ -126,6 +126,40 @@ export const serverDefects: readonly Defect[] = [
     faults: ['narrowToken'],
   },
   {
+    name: 'unchecked-lock-retry',
+    bug: 'a retried lock request prolongs a lease that its caller may not renew',
+    edits: [
+      { file: 'src/state-machine/locks/locks.ts', before: 'auth.renewalRefusal(mutation.actor, lease)', after: 'null' },
+    ],
+    check: 'permissions',
+    workload: 'transfers',
+    faults: ['narrowToken'],
+  },
+  {
+    name: 'forgotten-increment',
+    bug: 'a retried increment counts again',
+    edits: [
+      {
+        file: 'src/state-machine/apply/remembered-result.ts',
+        before: 'incremented: true',
+        after: 'incremented: false',
+      },
+    ],
+    check: 'counter',
+    workload: 'counters',
+    faults: ['outage', 'cutConnections'],
+  },
+  {
+    name: 'forgotten-bound',
+    bug: 'a late attempt of an increment succeeds after another was refused at a bound',
+    edits: [
+      { file: 'src/state-machine/apply/remembered-result.ts', before: 'outOfRange: true', after: 'outOfRange: false' },
+    ],
+    check: 'counter',
+    workload: 'counters',
+    faults: ['outage', 'freezeNode', 'lateBytes'],
+  },
+  {
     name: 'skipped-changes',
     bug: 'a watch that resumes gets only new changes',
     edits: [

@@ -5,11 +5,13 @@ import { startCarelessHolder } from './careless-holder.js';
 import { startConfiguration } from './configuration.js';
 import { startCounters } from './counters.js';
 import { startFailover } from './failover.js';
+import { startIncrements } from './increments.js';
 import { startJobs } from './jobs.js';
 import { startPermits } from './permits.js';
 import type { Program } from './program.js';
 import { startReading } from './reading.js';
 import { startRegistry } from './registry.js';
+import { startRetryingHolder } from './retrying-holder.js';
 import { startScheduledJobs } from './scheduled-jobs.js';
 import { startSeries } from './series.js';
 import { startTransfers } from './transfers.js';
@@ -21,8 +23,9 @@ export const tasksOf: Readonly<Record<Workload, readonly ((program: Program) => 
   mixed: [startWriting, startReading, startJobs, startBursts],
   bursts: [startWriting, startBursts],
   services: [startWriting, startRegistry, startConfiguration, startCounters, startSeries],
-  transfers: [startWriting, startTransfers, startBranches, startCarelessHolder],
+  transfers: [startWriting, startTransfers, startBranches, startCarelessHolder, startRetryingHolder],
   failover: [startFailover],
   jobs: [startWriting, startScheduledJobs],
   semaphore: [startWriting, startPermits],
+  counters: [startWriting, startIncrements],
 };

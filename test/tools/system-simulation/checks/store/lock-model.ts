@@ -43,6 +43,8 @@ export class LockModel {
   /** By the name of the lock. */
   private readonly holders = new Map<string, Holder>();
   private readonly leases = new Map<LeaseId, { readonly ttlMs: number; endsMs: number }>();
+  /** The lease of each key that a single put has attached to one. */
+  private readonly attached = new Map<string, LeaseId>();
 
   constructor(private readonly report: Report) {}
 
@@ -55,6 +57,7 @@ export class LockModel {
     if (command.kind === 'restore' && revisions.some(({ isRestore }) => isRestore)) {
       this.holders.clear();
       this.leases.clear();
+      this.attached.clear();
     }
     for (const change of revisions.flatMap(({ isRestore, changes }) => (isRestore ? [] : changes))) {
       this.onChange(change, applied);
@@ -107,6 +110,7 @@ export class LockModel {
   private onChange(change: Change, { command, entry }: Applied): void {
     const request = this.requests.get(change.key);
     if (request === undefined) {
+      this.noteAttached(change.key, command);
       if (change.type === 'put' && change.key === fencedKey) {
         this.requireHeld(change.value as Fence);
       }
@@ -122,6 +126,15 @@ export class LockModel {
         this.leases.delete(request.lease);
       }
       this.holders.delete(request.lock);
+    }
+  }
+
+  private noteAttached(key: string, command: Applied['command']): void {
+    const lifetime = command.kind === 'put' ? command.lifetime : undefined;
+    if (lifetime !== undefined && 'lease' in lifetime) {
+      this.attached.set(key, lifetime.lease);
+    } else {
+      this.attached.delete(key);
     }
   }
 
@@ -145,19 +158,24 @@ export class LockModel {
       if (holder?.lease !== result.lease || holder.fence !== result.fence) {
         this.report.violate('fencing', `a request for ${command.name} got fence ${result.fence}, which is not its own`);
       }
-      this.renew(result.lease);
+      this.judgeRenewal(result.lease, actor, true);
+    } else if (result.kind === 'forbidden' && command.kind === 'lock' && 'key' in result.need) {
+      this.report.count('lockRetryForbidden');
     } else if (result.kind === 'keptAlive' && 'ids' in command) {
       for (const [position, lease] of command.ids.entries()) {
-        this.judgeKeepalive(lease, actor, result.ttlsMs[position] !== null);
+        this.judgeRenewal(lease, actor, result.ttlsMs[position] !== null);
       }
     }
   }
 
-  private judgeKeepalive(lease: LeaseId, actor: Applied['actor'], isRenewed: boolean): void {
+  private judgeRenewal(lease: LeaseId, actor: Applied['actor'], isRenewed: boolean): void {
     const held = [...this.holders.values()].filter((holder) => holder.lease === lease);
-    const isPermitted = held.every(({ lock }) => this.tokens.mayHold(actor, lock));
+    const keys = [...this.attached].flatMap(([key, id]) => (id === lease ? key : []));
+    const isPermitted = [...held.map(({ lock }) => `${lock}/`), ...keys].every((key) =>
+      this.tokens.mayWrite(actor, key),
+    );
     if (isRenewed && !isPermitted) {
-      this.report.violate('permissions', `lease ${leaseText(lease)} was renewed without permission for its lock`);
+      this.report.violate('permissions', `lease ${leaseText(lease)} was renewed without permission for its keys`);
     } else if (isRenewed) {
       this.renew(lease);
     } else if (isPermitted && held.length > 0) {

@@ -21,9 +21,8 @@ export class TokenModel {
     }
   }
 
-  mayHold(actor: Actor | undefined, lock: string): boolean {
-    const allows = (rule: Rule): boolean =>
-      rule.access === 'write' && 'prefix' in rule && `${lock}/`.startsWith(rule.prefix);
+  mayWrite(actor: Actor | undefined, key: string): boolean {
+    const allows = (rule: Rule): boolean => rule.access === 'write' && 'prefix' in rule && key.startsWith(rule.prefix);
     return this.rulesById.get(actor?.tokenId ?? '')?.some(allows) ?? true;
   }
 }
