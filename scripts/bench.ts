@@ -3,6 +3,7 @@ import { UsageError } from './bench/command.js';
 import type { Command } from './bench/command.js';
 import { compare } from './bench/compare.js';
 import { cost } from './bench/cost.js';
+import { counters } from './bench/counters.js';
 import { failover } from './bench/failover.js';
 import { fairness } from './bench/fairness.js';
 import { jwt } from './bench/jwt.js';
@@ -53,6 +54,8 @@ Flags are shown with their defaults.
   slow       this client beside those in --from FOLDER,FOLDER, at a healthy cluster that large writes or many clients make slow
              --only overload,crowd --setups endpoints,balanced --rounds 4 --seconds 6 --overload-clients 300 --crowd-clients 1000
              --pause-ms 250 is the mean pause of a client between its calls
+  counters   increment beside update, while separate clients contend for one key
+             --clients 16 --rounds 5 --seconds 3
   config     what it costs an application with a LiveConfig when all keys of its folder are rewritten; --from FOLDER takes that build's client
              --keys 1000,10000 --only burst,copy,invalid,trickle --seconds-max 60
   console    PUT under full load while Chromium shows the web console, beside an empty tab
@@ -75,6 +78,7 @@ const commands: Readonly<Record<string, Command>> = {
   snapshot,
   failover,
   slow,
+  counters,
   config: liveConfig,
   console: webConsole,
   jwt,
