@@ -32,13 +32,8 @@ class Store:
         return json.load(self.send(method, path, body, headers, **query))
 
 
-def increment(store, key):
-    while True:
-        item = store.call("POST", "/txn", {"then": [{"op": "get", "key": key}]})["results"][0]["item"]
-        count, revision = (item["value"] + 1, item["modRevision"]) if item else (1, 0)
-        write = {"if": [{"key": key, "modRevision": revision}], "then": [{"op": "put", "key": key, "value": count}]}
-        if store.call("POST", "/txn", write)["succeeded"]:  # Otherwise another writer was faster.
-            return count
+def increment(store, key, **bounds):
+    return store.call("POST", f"/increment/{key}", **bounds)["value"]
 
 
 class Lock:

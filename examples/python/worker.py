@@ -4,19 +4,21 @@ import json
 import sys
 from http.client import HTTPException
 
-from raftdb import Lock, Store, StoreError, increment, watch
+from raftdb import Lock, Store, StoreError, watch
 
 INBOX, DONE, COUNTER, LOCK = "python/inbox/", "python/done/", "python/processed", "python/lock"
 
 
-def process(store, lock, task):
+def process(lock, task):
     key, result = task["key"], str(task["value"]).upper()  # Your work goes here.
-    finish = {
-        "if": [{"key": key, "modRevision": task["modRevision"]}],
-        "then": [{"op": "delete", "key": key}, {"op": "put", "key": DONE + key[len(INBOX):], "value": result}],
-    }
-    if lock.call("POST", "/txn", finish)["succeeded"]:
-        print("processed", json.dumps(key), "as number", increment(store, COUNTER), flush=True)
+    finish = [
+        {"op": "increment", "key": COUNTER},
+        {"op": "put", "key": DONE + key[len(INBOX):], "value": result},
+        {"op": "delete", "key": key},
+    ]
+    response = lock.call("POST", "/txn", {"if": [{"key": key, "modRevision": task["modRevision"]}], "then": finish})
+    if response["succeeded"]:
+        print("processed", json.dumps(key), "as number", response["results"][0]["value"], flush=True)
 
 
 def main(url="http://127.0.0.1:8090", ttl="30s"):
@@ -27,7 +29,7 @@ def main(url="http://127.0.0.1:8090", ttl="30s"):
             lock.check()
             for change in changes:
                 if change["type"] == "put":
-                    process(store, lock, change)
+                    process(lock, change)
 
 
 if __name__ == "__main__":
