@@ -60,7 +60,9 @@ export const incrementMembers = ['key', 'by', 'min', 'max', 'ttl', 'lease'] as c
 export function incrementIn(fields: Fields): Increment {
   const key = fields.required('key', keyOf);
   const textOfField = (name: string): string | null => fields.optional(name, (part) => decodeText(valueOf(part)), null);
-  return { key, ...checkedAt(fields.path, () => amountsOf(textOfField)), lifetime: newLifetimeIn(fields) };
+  const increment = { key, ...checkedAt(fields.path, () => amountsOf(textOfField)) };
+  const lifetime = newLifetimeIn(fields);
+  return lifetime === undefined ? increment : { ...increment, lifetime };
 }
 
 function newLifetimeIn(fields: Fields): Lifetime | undefined {
