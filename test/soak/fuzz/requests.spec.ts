@@ -10,7 +10,7 @@ test(
   async () => {
     // A single node has no membership to change.
     const unreached = new Set(generatedOperations.filter((operation) => !/ \/(cluster\/|join)/.test(operation)));
-    await forSeeds('requests', 5, async (seed) => {
+    await forSeeds('requests', 10, async (seed) => {
       // Lower size limits are reached in a fraction of the time.
       const session = await (seed % 5 === 0
         ? Session.run(seed, 150, defaultSettings())
