@@ -54,13 +54,14 @@ describe.each<[string, (members?: Members, token?: string) => Promise<Body>]>([
 
   test('returns the sum, and names the key and the bound that it would break', async () => {
     expect(await add({ by: 5, ttl: '1h' })).toMatchObject({ value: 5, revision: 1 });
-    expect([await add({ max: 5 }), await add({ by: -6, min: 0 })]).toMatchObject([
+    expect([await add({ max: 5 }), await add({ by: -6, min: 0 }), await add({ by: -1, max: 3 })]).toMatchObject([
       {
         code: 'OUT_OF_RANGE',
         value: 5,
         detail: expect.stringContaining('"a/ü" is 5, and adding 1 would give a sum above 5'),
       },
       { code: 'OUT_OF_RANGE', value: 5, detail: expect.stringContaining('below 0') },
+      { code: 'OUT_OF_RANGE', value: 5, detail: expect.stringContaining('above 3') },
     ]);
     expect(await stored()).toMatchObject({ value: 5, version: 1, remainingMs: expect.any(Number) });
   });
