@@ -9,13 +9,13 @@ export function incrementProblem(
 ): Problem {
   assert(refused !== undefined && 'by' in refused, 'a result belongs to the same request');
   const { key, by, min, max } = refused;
-  const subject = `The value of ${JSON.stringify(key)}`;
+  const name = JSON.stringify(key);
   if (refusal.kind === 'notAnInteger') {
-    const detail = `${subject} is not an integer of at most 53 bits, such as 5 but not "5" or 5.0. Nothing was changed. Overwrite or delete it; raftctl put stores a number only with --json.`;
+    const detail = `The value of ${name} is not an integer of at most 53 bits, such as 5 but not "5" or 5.0. Nothing was changed. Overwrite or delete it; raftctl put stores a number only with --json.`;
     return new Problem('NOT_AN_INTEGER', detail);
   }
   const { value } = refusal;
   const bound = value + by > max ? `above ${max}` : `below ${min}`;
-  const detail = `${subject} is ${value}, and adding ${by} would give a sum ${bound}. Nothing was changed.`;
+  const detail = `The counter ${name} is at ${value}, and adding ${by} would give a sum ${bound}. Nothing was changed.`;
   return new Problem('OUT_OF_RANGE', detail, { members: { value } });
 }

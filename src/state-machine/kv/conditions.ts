@@ -52,7 +52,7 @@ export function decide(sources: Sources, transaction: Transaction, outermost = t
       }
       // No earlier operation can change the key, see `conflictOf`.
       if (operation.op === 'increment') {
-        const resolved = resolveIncrement(sources, operation);
+        const resolved = resolveIncrement(sources, operation, outermost);
         return 'kind' in resolved
           ? { ...operation, refusal: { ...resolved, operation: operationsOf(outermost).indexOf(operation) } }
           : { op: 'put', ...resolved };

@@ -1,13 +1,18 @@
 import { decodeText, encodeText } from '../../lib/bytes.js';
-import type { Lifetime } from '../commands/lifetimes.js';
 import type { IncrementRefusal } from '../commands/result-handlers.js';
-import type { Increment, KeyWrite } from '../commands/transactions.js';
+import { conditionsOf } from '../commands/transactions.js';
+import type { Increment, KeyWrite, Transaction } from '../commands/transactions.js';
 import type { Value } from '../commands/values.js';
 import type { Keyspace } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 
 /** A longer value is no counter, and is not read. It leaves room for white space around the digits. */
 const integerBytesMax = 64;
+
+interface Sources {
+  readonly keyspace: Keyspace;
+  readonly leases: Leases;
+}
 
 export interface SumWrite extends KeyWrite {
   readonly sum: number;
@@ -17,14 +22,16 @@ export interface SumWrite extends KeyWrite {
  * The ordinary put that an increment amounts to now, so that quota, history and watches need not know increments.
  *
  * A key whose lifetime is over counts as missing before it is deleted. Otherwise the window of a rate limit would outlast its TTL, and
- * the deletion would take increments along that were made after its end.
+ * the deletion would take increments along that were made after its end. But conditions still see such a key, so a transaction that
+ * tests it adds to the value that it has tested, and the key expires on time.
  */
 export function resolveIncrement(
-  { keyspace, leases }: { readonly keyspace: Keyspace; readonly leases: Leases },
+  sources: Sources,
   { key, by, min, max, lifetime }: Increment,
+  transaction?: Transaction,
 ): SumWrite | IncrementRefusal {
-  const left = keyspace.lifetimeOf(key) ?? undefined;
-  const stored = isOver(left, leases) ? undefined : keyspace.get(key);
+  const { keyspace } = sources;
+  const stored = isOver(sources, key) && !isTested(key, transaction) ? undefined : keyspace.get(key);
   const value = stored === undefined ? 0 : integerOf(stored);
   const { revision } = keyspace;
   if (value === null) {
@@ -35,11 +42,19 @@ export function resolveIncrement(
   if (sum < min || sum > max) {
     return { kind: 'outOfRange', revision, operation: 0, value };
   }
-  return { key, value: encodeText(String(sum)), lifetime: stored === undefined ? lifetime : left, sum };
+  const write = { key, value: encodeText(String(sum)), lifetime, sum };
+  return stored === undefined ? write : keyspace.resolveLifetime(key, { ...write, lifetime: { ifCreated: lifetime } });
 }
 
-function isOver(left: Lifetime | undefined, leases: Leases): boolean {
-  return left !== undefined && ('lease' in left ? leases.find(left.lease) === undefined : left.ttlMs === 0);
+function isOver({ keyspace, leases }: Sources, key: string): boolean {
+  const left = keyspace.lifetimeOf(key);
+  return left !== null && ('lease' in left ? leases.find(left.lease) === undefined : left.ttlMs === 0);
+}
+
+function isTested(key: string, transaction: Transaction | undefined): boolean {
+  return (
+    transaction !== undefined && conditionsOf(transaction).some((each) => each.field !== 'fence' && each.key === key)
+  );
 }
 
 /** Null unless the value is a safe integer in digits. `-0` is 0. */

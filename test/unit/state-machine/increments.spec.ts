@@ -163,6 +163,25 @@ test('a refused increment aborts its transaction, and a retry learns which one i
   expect(store.apply(command, once)).toEqual(result);
 });
 
+test('a transaction adds to the value that it has tested, although the lifetime of that key is over', () => {
+  const refund = (tested: string): Command => ({
+    kind: 'transaction',
+    if: [{ key: tested, field: 'version', is: '<', number: 9 }],
+    then: [{ op: 'txn', if: [], then: [{ op: 'increment', ...increment({ by: -1 }) }], else: [] }],
+    else: [],
+  });
+  const store = new Store().put('3', { ttlMs: 1000 });
+  store.timeMs = 1500;
+  store.apply(refund('n'));
+  expect([store.text(), store.lifetime]).toEqual(['2', { ttlMs: 0 }]);
+  store.apply(refund('other'));
+  expect([store.text(), store.lifetime]).toEqual(['-1', null]);
+
+  store.apply({ kind: 'lease', step: 'grant', id: 7, ttlMs: 1000 });
+  store.put('3', { lease: 7 }).timeMs = 2500;
+  expect(store.apply(refund('n'))).toEqual({ kind: 'leaseNotFound' });
+});
+
 test('a later read of a transaction sees the sum, and a second write of the key is refused', () => {
   const store = new Store().put('4');
   const add = { op: 'increment', ...increment() } as const;

@@ -58,7 +58,7 @@ describe.each<[string, (members?: Members, token?: string) => Promise<Body>]>([
       {
         code: 'OUT_OF_RANGE',
         value: 5,
-        detail: expect.stringContaining('"a/ü" is 5, and adding 1 would give a sum above 5'),
+        detail: expect.stringContaining('"a/ü" is at 5, and adding 1 would give a sum above 5'),
       },
       { code: 'OUT_OF_RANGE', value: 5, detail: expect.stringContaining('below 0') },
       { code: 'OUT_OF_RANGE', value: 5, detail: expect.stringContaining('above 3') },
