@@ -109,8 +109,8 @@ export interface ClientOptions {
    */
   readonly waitWhenLimited?: boolean | undefined;
   /**
-   * Whether concurrent calls of `get`, `getItem`, `put` and `delete` share requests. A single call is sent at once, and
-   * each call keeps its own result, error, signal and timeout. Default: true.
+   * Whether concurrent calls of `get`, `getItem`, `put`, `increment` and `delete` share requests. A single call is sent
+   * at once, and each call keeps its own result, error, signal and timeout. Default: true.
    *
    * Values above 4 KiB are batched only when they are queued for the same key. Reads that name a revision are never
    * batched, and neither are the reads of a client with your own `json` parser.

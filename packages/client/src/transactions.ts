@@ -78,10 +78,6 @@ export function targetsOf(transaction: Transaction): WriteTargets {
   };
 }
 
-export function hasIncrement(transaction: Transaction): boolean {
-  return operationsOf(transaction).some(({ op }) => op === 'increment');
-}
-
 function operationsOf({ then, else: otherwise }: Transaction): Operation[] {
   return [then ?? [], otherwise ?? []].flat().flatMap((each) => (each.op === 'txn' ? operationsOf(each) : each));
 }

@@ -8,11 +8,12 @@ import { Namespace } from './namespace.js';
 import { deleteOperation, incrementOperation, lifetimeOf, putOperation } from './operations.js';
 import type { Call, CallOptions } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
-import { hasIncrement, targetsOf } from './transactions.js';
+import { targetsOf } from './transactions.js';
 import type { Operation, Transaction, TransactionAnswer } from './transactions.js';
 import { decodeUtf8, isBytes } from './values/bytes.js';
 import { jsonOf } from './values/checked-json.js';
 import { explainIncrement, explainKeepTtl, explainOlderNode, predatesBytes } from './values/older-nodes.js';
+import { mentionsIncrement, withPlainSums } from './values/sums.js';
 import { transactionJson } from './values/transaction-json.js';
 
 /** When a written key expires. Without either option, it is permanent. */
@@ -42,13 +43,17 @@ export interface PutOptions extends CallOptions, Lifetime, Condition {
   readonly keepTtl?: boolean | undefined;
 }
 
-export interface IncrementOptions extends CallOptions, Lifetime {
+export interface IncrementOptions extends CallOptions {
   /** What to add; it can be negative. Default: 1. */
   readonly by?: number | undefined;
   /** Refuses a sum below this. */
   readonly min?: number | undefined;
   /** Refuses a sum above this. */
   readonly max?: number | undefined;
+  /** The time to live if this call creates the key, such as `1m`. Later increments do not prolong it. */
+  readonly ttl?: string | undefined;
+  /** The ID of a lease, to which the key is attached if this call creates it. */
+  readonly lease?: string | undefined;
 }
 
 export interface DeleteOptions extends CallOptions, Condition {}
@@ -197,8 +202,8 @@ export class Writer {
   }
 
   /**
-   * Adds to the integer of a key, and returns the sum as `value`. A missing key counts as 0. `ttl` and `lease` apply
-   * only if the key is created. It needs feature level 9. See `docs/reference/api.md#increments`.
+   * Adds to the integer of a key, and returns the sum as `value`. A missing key counts as 0. It needs feature
+   * level 9. See `docs/reference/api.md#increments`.
    *
    * @throws RaftdbError `OUT_OF_RANGE` if the sum would break a bound, with the current value in `details.value`.
    *   `NOT_AN_INTEGER` if the key holds anything else.
@@ -208,20 +213,16 @@ export class Writer {
     const { by, min, max, ttl, lease } = options;
     const members = { by, min, max, ttl, lease };
     const full = this.keyNames.full(key);
-    // A sum is no stored value, so the program's format does not apply to it.
     if (!survivesInPath(full)) {
-      const { results } = await this.transact({ then: [{ op: 'increment', key, ...members }] }, options, JSON);
+      const { results } = await this.txn({ then: [{ op: 'increment', key, ...members }] }, callOptionsOf(options));
       // The nodes remember so short a result.
       return results?.[0] as Incremented;
     }
     const path = pathOf(full, 'increment') + this.queryOf(members);
     const operation = incrementOperation(full, { ...members, ...this.under });
-    const written = this.write<Incremented>(
-      options,
-      { method: 'POST', path, operation, targets: { keys: [full] } },
-      JSON,
-    );
-    return written.catch(explainIncrement);
+    const call = { method: 'POST', path, operation, targets: { keys: [full] } } as const;
+    // A sum is no stored value, so the program's format does not apply to it.
+    return this.write<Incremented>(options, call, JSON).catch(explainIncrement);
   }
 
   /**
@@ -263,25 +264,20 @@ export class Writer {
   /** Reads and writes several keys atomically, under conditions. See `docs/reference/transactions.md`. */
   async txn(transaction: Transaction, options: TransactionOptions = {}): Promise<TransactionAnswer> {
     checkOptions('txn', options, callNames);
-    return this.transact(transaction, options);
+    const full = this.keyNames.fullTransaction(transaction);
+    const { format } = this.requester;
+    const body = transactionJson(full, format);
+    const path = `/txn${this.queryOf({})}`;
+    const call = { method: 'POST', path, body, headers: options.fenceHeaders, targets: targetsOf(full) } as const;
+    const written = mentionsIncrement(body)
+      ? this.write<TransactionAnswer>(options, call, withPlainSums(format)).catch(explainIncrement)
+      : this.write<TransactionAnswer>(options, call);
+    return this.keyNames.relativeResults(await written.catch(explainOlderNode).catch(explainKeepTtl));
   }
 
   /** Every write passes through here. @param format - For the response. Default: that of the client. */
   protected sendWrite<Body>(call: Call, format?: JsonFormat): Promise<Body> {
     return this.requester.withValues<Body>(call, format);
-  }
-
-  private async transact(
-    transaction: Transaction,
-    options: TransactionOptions,
-    format?: JsonFormat,
-  ): Promise<TransactionAnswer> {
-    const full = this.keyNames.fullTransaction(transaction);
-    const body = transactionJson(full, this.requester.format);
-    const call = { method: 'POST', path: `/txn${this.queryOf({})}`, body, headers: options.fenceHeaders } as const;
-    const written = this.write<TransactionAnswer>(options, { ...call, targets: targetsOf(full) }, format);
-    const explained = hasIncrement(full) ? written.catch(explainIncrement) : written;
-    return this.keyNames.relativeResults(await explained.catch(explainOlderNode).catch(explainKeepTtl));
   }
 
   private putAtPath(

@@ -57,6 +57,14 @@ test.each(['n', 'a//b'])("the sum of %s is a number, whatever the client's JSON 
   expect(sums.map(({ value }) => value)).toEqual([1, 2]);
 });
 
+test('so are the sums of a transaction, while its reads keep that format', async () => {
+  const exact = new RaftdbClient({ ...server.options(), json: exactJson });
+  const inner = { op: 'txn', then: [{ op: 'increment', key: 'b', by: 2 }] } as const;
+  const { results } = await exact.txn({ then: [{ op: 'increment', key: 'a' }, inner, { op: 'get', key: 'a' }] });
+  await exact.close();
+  expect(results).toMatchObject([{ value: 1 }, { results: [{ value: 2 }] }, { item: { value: expect.any(Object) } }]);
+});
+
 test('a bound refuses single calls of a batch, with the current value', async () => {
   const results = await times(5, () => client.increment('n', { max: 3 }).catch((error: unknown) => error));
   const refused = { code: 'OUT_OF_RANGE', mayHaveHappened: false, details: { value: 3 } };
