@@ -42,7 +42,7 @@ export async function editKey(context: Context<EditFlags>, edit: Edit): Promise<
   const name = JSON.stringify(key);
   if (!schemas.hasOwn(key)) {
     output.note(
-      `Warning: ${name} has no schema of its own, so writes to other keys will displace its history. For lasting versions, attach one with \`raftctl schema set\`, even {}.`,
+      `Warning: ${name} has no schema of its own, so writes to other keys will displace its history. For lasting versions, attach one with \`raftctl schema set\`, even {}, unless the key is a counter.`,
     );
   }
   if (item !== undefined && lifetimeOf(item) === 'expiring') {

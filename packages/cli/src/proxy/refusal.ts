@@ -50,6 +50,9 @@ export class Refusal extends Error {
         `The write may or may not be applied, now or later. ${inCommands(error.message)}`,
       );
     }
+    if (error.code === 'UPGRADE_PENDING') {
+      return new Refusal(error.code, message);
+    }
     return hasCode(error, 'SHUTTING_DOWN')
       ? new Refusal('SHUTTING_DOWN', `${message} Nothing was changed.`)
       : new Refusal('NO_LEADER', `The proxy has reached no node; nothing was changed. ${message}`);

@@ -3,6 +3,8 @@ import { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
 import type { Kind } from '../requests/kinds.js';
+import { explainIncrement } from '../values/older-nodes.js';
+import { mentionsIncrement } from '../values/sums.js';
 import { Exchange } from './exchange.js';
 import type { ForwardedRequest, ForwardedResponse } from './exchange.js';
 import { forwardLock } from './forward-lock.js';
@@ -61,11 +63,14 @@ export class Forwarder {
     }
     const kind = kindOf(exchange);
     const needsKey = call.method !== 'GET' && kind !== 'keepAlive';
-    return exchange.send({
-      kind,
-      idempotencyKey: call.idempotencyKey ?? (needsKey ? requester.newIdempotencyKey() : undefined),
-    });
+    const idempotencyKey = call.idempotencyKey ?? (needsKey ? requester.newIdempotencyKey() : undefined);
+    const sent = exchange.send({ kind, idempotencyKey });
+    return isIncrement(exchange) ? sent.catch(explainIncrement) : sent;
   }
+}
+
+function isIncrement({ target: { path }, request }: Exchange): boolean {
+  return path === '/txn' ? mentionsIncrement(new TextDecoder().decode(request.body)) : path.startsWith('/increment/');
 }
 
 /** Leases and locks get the client's reserved connections, so that a burst of writes costs no caller its lock. */

@@ -32,6 +32,13 @@ test.each([
   expect(proxied.link.sent).not.toContain('retention: 1ms');
 });
 
+test('an increment gets UPGRADE_PENDING from a node that lacks the route', async () => {
+  proxied = await ProxiedNode.start();
+  proxied.link.edit = (chunk) => chunk.replace('/increment/', '/undefined/');
+  const { status, text } = await proxied.call('POST /increment/a');
+  expect([status, JSON.parse(text)]).toMatchObject([503, { code: 'UPGRADE_PENDING' }]);
+});
+
 test('a write that may have been applied says so, and one that was never sent says that', async () => {
   proxied = await ProxiedNode.start();
   const { link } = proxied;
