@@ -34,22 +34,25 @@ export class SemaphoreCall {
       try {
         return await this.runWithTicket(work, releaseSlot);
       } catch (error) {
-        // A waiter that has lost its ticket queues again.
-        if (!this.mayQueueAgain || !hasCode(error, 'LOCK_LOST')) {
-          throw error;
-        }
-        if (this.leftMs === 0) {
-          throw this.lockedError();
-        }
+        this.throwUnlessQueuingAgain(error);
       } finally {
         releaseSlot();
       }
     }
   }
 
-  private get mayQueueAgain(): boolean {
-    const { hadTicket, hasStarted, blindTicketCount, caller } = this;
-    return hadTicket && !hasStarted && blindTicketCount < blindTicketsMax && !caller.scope.isEnded;
+  /** A waiter that has lost its ticket queues again. @throws What ends the call instead. */
+  private throwUnlessQueuingAgain(error: unknown): void {
+    if (!this.hadTicket || this.hasStarted || !hasCode(error, 'LOCK_LOST')) {
+      throw error;
+    }
+    this.caller.scope.throwIfAborted();
+    if (this.blindTicketCount >= blindTicketsMax) {
+      throw error;
+    }
+    if (this.leftMs === 0) {
+      throw this.lockedError();
+    }
   }
 
   private get leftMs(): number {

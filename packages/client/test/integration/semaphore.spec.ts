@@ -181,6 +181,20 @@ it('queues a waiter again whose ticket expires in an outage that outlasts every 
   expect(await waiter.release()).toBe('b');
 });
 
+it('gives the reason of its signal to a waiter that is aborted while it releases a lost ticket', async () => {
+  const [caller, reason] = [new AbortController(), new Error('no longer wanted')];
+  const options = optionsThrough(server, (request, send) => {
+    if (request.method === 'DELETE') {
+      caller.abort(reason);
+    }
+    return send();
+  });
+  await enter('a');
+  const waiter = await enter('b', { ttl: '10m', signal: caller.signal }, connect(options));
+  await server.skip(11 * 60_000);
+  expect(await waiter.result).toBe(reason);
+});
+
 it('does not queue again when the lock that it waits under is lost', async () => {
   await enter('a');
   const waiting = new Deferred<{ readonly result: Promise<unknown> }>();
