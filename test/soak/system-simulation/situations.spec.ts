@@ -17,6 +17,8 @@ const aims: Partial<Record<Situation, Partial<Run>>> = {
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },
   lockRetryForbidden: { workload: 'transfers', faults: ['narrowToken'] },
   closeDuringBatch: { workload: 'bursts', faults: ['slowResponses', 'close'] },
+  refuseRecords: { workload: 'jobs', faults: ['refuseRecords'] },
+  jobResumed: { workload: 'jobs', faults: ['deployment'] },
   jobRepeated: { workload: 'jobs', faults: ['rebuild', 'restore'] },
   jobRecordedAfterLoss: { workload: 'jobs', faults: ['crashAll'] },
   arrivalAfterTenMinutes: { workload: 'mixed', faults: ['cutConnections'], length: 'long' },
