@@ -64,8 +64,12 @@ export class Forwarder {
     const kind = kindOf(exchange);
     const needsKey = call.method !== 'GET' && kind !== 'keepAlive';
     const idempotencyKey = call.idempotencyKey ?? (needsKey ? requester.newIdempotencyKey() : undefined);
-    const sent = exchange.send({ kind, idempotencyKey });
-    return isIncrement(exchange) ? sent.catch(explainIncrement) : sent;
+    return exchange.send({ kind, idempotencyKey }).catch((error: unknown) => {
+      if (isIncrement(exchange)) {
+        explainIncrement(error);
+      }
+      throw error;
+    });
   }
 }
 
