@@ -54,7 +54,7 @@ const rooms = {
   raft: ['state', 'replication', 'membership', 'election', 'roles'],
   'state-machine': [
     ...['commands', 'json', 'tables', 'keyspace'],
-    ...['idempotency', 'quota', 'schemas', 'leases', 'auth', 'locks', 'kv', 'restore'],
+    ...['idempotency', 'quota', 'schemas', 'leases', 'auth', 'locks', 'kv', 'restore', 'erasure'],
     ...['state.ts', 'snapshot', 'apply'],
   ],
   'state-machine/keyspace': ['records', 'history', 'versions'],

@@ -7,9 +7,14 @@ import { encodingMember, valueJson } from './value-json.js';
  * @param further - Members at the end, each after a comma.
  */
 export function itemJson(item: RangeItem, keysOnly: boolean, further = ''): readonly (string | Uint8Array)[] {
-  const name = `{"key":${JSON.stringify(item.key)}`;
+  const name = itemStart(item.key);
   const revisions = `,${revisionsJson(item)}${further}}`;
   return keysOnly ? [name + revisions] : [`${name},"value":`, valueJson(item), encodingMember(item) + revisions];
+}
+
+/** The text with which the item of a key begins. */
+export function itemStart(key: string): string {
+  return `{"key":${JSON.stringify(key)}`;
 }
 
 /** Members of a JSON object. */

@@ -45,6 +45,10 @@ export class Restore {
     private readonly features: Dependencies,
   ) {}
 
+  get isStaged(): boolean {
+    return this.staging !== null;
+  }
+
   get stagedCount(): number {
     return this.staging?.keys.keyCount ?? 0;
   }

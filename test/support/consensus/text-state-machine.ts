@@ -4,6 +4,7 @@ import type { AppliedCommand, StateRestore, StateSize } from '../../../src/ports
 
 /** The commands applied so far, as `index=text`; its checksum is all of them. */
 export class TextStateMachine extends StateMachine {
+  readonly erasedIndex = 0;
   readonly texts: string[] = [];
   /** Settable: the command at this index leaves another state here than elsewhere. */
   flawedIndex: number | null = null;

@@ -221,11 +221,11 @@ export class Model {
 
 type Modelled = Exclude<
   CommandEnvelope['command'],
-  { kind: 'increment' | 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }
+  { kind: 'increment' | 'erase' | 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }
 >;
 
 function isModelled(command: CommandEnvelope['command']): command is Modelled {
-  return !['increment', 'batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);
+  return !['increment', 'erase', 'batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);
 }
 
 /** A transaction whose conditions were decided. */
