@@ -7,7 +7,8 @@ import { acceptedValues, describeDefault } from '../src/config/values/setting-va
 /** The meaning of every code. A new code needs a line here to compile. */
 const exitMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
   failure: 'an error that no other code covers',
-  settingsRefused: 'the command line, a setting or a certificate is refused',
+  settingsRefused:
+    'the command line, a setting or a certificate is refused, or the encryption key of the data is missing',
   dataUnusable: 'the data directory or the Postgres server cannot be used, or another process uses the data',
   portInUse: 'a port is in use, or an address does not belong to this machine',
   dataRefused: 'the data are damaged, belong to another node, or come from a newer version; nothing was changed',
@@ -126,7 +127,7 @@ function placeholderOf(setting: Setting): string {
   if (setting.kind === 'bind') {
     return 'HOST[:PORT]';
   }
-  return setting.kind === 'text' && ['file', 'secretFile', 'folder'].includes(setting.form) ? 'PATH' : '';
+  return setting.kind === 'text' && ['file', 'secretFile', 'keyFile', 'folder'].includes(setting.form) ? 'PATH' : '';
 }
 
 function defaultOf(setting: Setting): string {

@@ -125,6 +125,7 @@ function writeData(store: KeyValueStore, settings: Settings): Promise<string> {
   return withStores(storageOptions(settings), async ({ log, snapshots }) => {
     const opened = await log.open(settings.id);
     requireEmpty(opened);
+    await log.convert();
     await writeSnapshot(
       snapshots,
       bootstrapPlan(store, { settings, opened }),

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { Global, Module } from '@nestjs/common';
 import { FreeSpace } from '../ports/free-space.port.js';
-import { LogStore } from '../ports/log-store.port.js';
+import { LogStore, unprotected } from '../ports/log-store.port.js';
 import type { StoredLog } from '../ports/log-store.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
-import type { NodeId } from '../raft/index.js';
+import type { LogIndex, NodeId } from '../raft/index.js';
 
 /** Accepts everything and keeps nothing: for a cluster of one node that never starts again, which reads nothing back. */
 class VolatileLogStore extends LogStore {
@@ -14,6 +14,12 @@ class VolatileLogStore extends LogStore {
     return Promise.resolve({ identity, hardState: null, entries: [] });
   }
 
+  purge(erasedIndex: LogIndex): Promise<void> {
+    this.protection = { ...unprotected, erasedIndex };
+    return done();
+  }
+
+  convert = (): Promise<void> => this.purge(0);
   write = done;
   setClusterId = done;
   compact = done;

@@ -98,6 +98,7 @@ function placeholder(setting: Setting): string {
         postgresUrl: 'URL',
         secret: 'TEXT',
         secretFile: 'FILE',
+        keyFile: 'FILE',
         file: 'FILE',
         folder: 'DIR',
         schema: 'NAME',

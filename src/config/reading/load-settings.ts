@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { defaultStoreBytes, withMemoryBudget } from '../table/memory-budget.js';
 import { checkSettingRelations, withFollowing } from '../table/setting-relations.js';
-import { flagOf, isSecret, settingTable } from '../table/settings.js';
+import { flagOf, isSecret, namesSecretFile, settingTable } from '../table/settings.js';
 import type { Setting, SettingName, Settings } from '../table/settings.js';
 import { remedyFor } from '../suggestions/remedy.js';
 import { dataUnder, requireNoneLeftBehind } from '../values/data-directory.js';
@@ -144,7 +144,7 @@ function refusalOf(setting: Setting, { source, text }: Given): string {
   const form = setting.kind === 'text' ? setting.form : null;
   const takes = `${source} takes ${acceptedValues(setting)}`;
   const clean = pasteErrorIn(text)?.clean ?? text;
-  if (form === 'secretFile' && /^[^/.~$]/.test(clean) && !existsSync(clean)) {
+  if (namesSecretFile(setting) && /^[^/.~$]/.test(clean) && !existsSync(clean)) {
     return `${takes}; there is no such file in ${process.cwd()} (the value is not shown, in case it is the secret itself)`;
   }
   const shown = isSecret(setting) || form === 'postgresUrl' ? '' : `, not ${quote(text)}`;

@@ -3,6 +3,7 @@ import type { Setting, SettingName } from '../table/settings.js';
 import { acceptedForm } from '../values/accepted-form.js';
 import { faultOfIssuers } from '../values/jwt-issuers.js';
 import { quoteUnlessPlain } from '../values/messages.js';
+import { readKeyFile } from '../values/key-file.js';
 import { faultOfOrigins } from '../values/origins.js';
 import { unresolvedIn } from '../values/path-value.js';
 import { faultOfPostgresUrl } from '../values/postgres-url.js';
@@ -38,7 +39,9 @@ function textRemedy(form: TextForm, text: string): string {
     case 'secret':
       return endsWithLineEnd(text) ? '; it has a trailing newline: remove it' : '';
     case 'secretFile':
-      return pathRemedy(text) || fileRemedy(text);
+      return pathRemedy(text) || fileRemedy(readSecretFile(text));
+    case 'keyFile':
+      return pathRemedy(text) || fileRemedy(readKeyFile(text));
     case 'file':
     case 'folder':
       return pathRemedy(text);
@@ -79,8 +82,7 @@ function toWrite(text: string | null): string {
   return text === null || text === '' ? '' : `: write ${quoteUnlessPlain(text)}`;
 }
 
-function fileRemedy(text: string): string {
-  const read = readSecretFile(text);
+function fileRemedy(read: ReturnType<typeof readSecretFile | typeof readKeyFile>): string {
   return 'fault' in read && read.fault !== '' ? `; ${read.fault}` : '';
 }
 

@@ -114,6 +114,12 @@ export const commonSettings = {
       default: null,
       help: 'File that contains the password for the Postgres server, such as a mounted secret.',
     },
+    encryptionKeyFile: {
+      kind: 'text',
+      form: 'keyFile',
+      default: null,
+      help: 'Encrypts the log and the snapshots. Each line of the file is a key from "openssl rand -hex 32". The first encrypts, and the others only decrypt. A start converts the data to the first key, or decrypts them if the first line is "none".',
+    },
   },
   Log: {
     logLevel: {

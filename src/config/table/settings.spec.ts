@@ -51,7 +51,7 @@ describe('the page of --help', () => {
   const shown = (flag: string | null): boolean => flag !== null && page.includes(`\n  ${flag}`);
 
   it('shows the twenty settings that people change, and names the page with all', () => {
-    expect(settingTable.filter(({ flag }) => shown(flag))).toHaveLength(21);
+    expect(settingTable.filter(({ flag }) => shown(flag))).toHaveLength(22);
     expect(page).toContain('\n  DATA_DIR\n');
     expect(shown('--join')).toBe(true);
     expect(shown('--tick-ms')).toBe(false);

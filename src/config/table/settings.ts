@@ -86,6 +86,11 @@ export function flagOf(name: SettingName): string {
   return flag ?? env;
 }
 
+/** Whether the setting is given as a path, and has the secret in that file as its value. */
+export function namesSecretFile(row: SettingRow): boolean {
+  return row.kind === 'text' && (row.form === 'secretFile' || row.form === 'keyFile');
+}
+
 /** Whether the setting can only be given as a variable. */
 export function isSecret(row: SettingRow): boolean {
   return row.kind === 'text' && row.form === 'secret';

@@ -20,15 +20,22 @@ const shownMax = 80;
 /** The part of a URL before its host, which may contain a password. */
 const credentials = /:\/\/.*@/s;
 
-/** A given text as messages show it: in quotes, on one line, not too long, and without the credentials of a URL. */
+/** May be an encryption key or a root secret, or most of one. */
+const keyDigits = /[\da-f]{32,}/gi;
+
+/** A given text as messages show it: in quotes, on one line, not too long, and without keys or the credentials of a URL. */
 export function quote(given: string): string {
-  const text = given.replace(credentials, '://***@');
+  const text = masked(given);
   const shown = text.length > shownMax ? `${text.slice(0, shownMax)}...` : text;
   return JSON.stringify(shown).replace(invisible, (letter) => escaped(letter, 'u'));
 }
 
 export function quoteUnlessPlain(text: string): string {
-  return /^[\x21-\x7e]+$/.test(text) && text.length <= shownMax && !credentials.test(text) ? text : quote(text);
+  return /^[\x21-\x7e]+$/.test(text) && text.length <= shownMax && masked(text) === text ? text : quote(text);
+}
+
+function masked(text: string): string {
+  return text.replace(credentials, '://***@').replace(keyDigits, '***');
 }
 
 /** The text as one word of a shell, to be pasted. Invisible characters are written as escapes. */

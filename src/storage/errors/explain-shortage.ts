@@ -16,8 +16,12 @@ const possibleShortage = /^SQLITE_(?:CANTOPEN|IOERR$|IOERR_(?:WRITE|TRUNCATE|SHM
  */
 export async function explainShortage({ database }: DataSourceOptions, thrown: unknown): Promise<unknown> {
   const { code, message } = nativeError(thrown);
-  if (!possibleShortage.test(code) || typeof database !== 'string' || (await hasDiskSpace(dirname(database)))) {
+  if (!mayBeShortage(thrown) || typeof database !== 'string' || (await hasDiskSpace(dirname(database)))) {
     return thrown;
   }
   return Object.assign(new Error(`${code}: ${message}`, { cause: thrown }), { code: 'ENOSPC' });
+}
+
+export function mayBeShortage(thrown: unknown): boolean {
+  return possibleShortage.test(nativeError(thrown).code);
 }

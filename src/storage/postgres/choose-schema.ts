@@ -7,7 +7,7 @@ import { toPostgresError } from './postgres-error.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions, PreferredSchema } from './postgres-options.js';
 import { schemaExists } from './postgres-schema.js';
-import { storedMember } from './stored-member.js';
+import { storedAddress } from './stored-member.js';
 
 /** The address of a pod of a StatefulSet: `POD.SERVICE.NAMESPACE.svc`, the domain of the cluster, and a port. */
 const podAddress = /^[^.]+\.[^.]+\.([^.]+)\.svc[.:]/;
@@ -57,8 +57,8 @@ async function keepsDefault(runner: QueryRunner, schema: string, preferred: Pref
   if (!(await schemaExists(runner, schema))) {
     return wasSetAside(runner, schema, preferred);
   }
-  const member = await storedMember(runner, { schema, nodeId: preferred.nodeId });
-  if (member === null) {
+  const address = await storedAddress(runner, { schema, nodeId: preferred.nodeId });
+  if (address === null) {
     // An administrator has prepared the empty schema if the role cannot create one.
     const [role] = (await runner.query(
       `SELECT has_database_privilege(current_database(), 'CREATE') AS "mayCreate"`,
@@ -66,7 +66,7 @@ async function keepsDefault(runner: QueryRunner, schema: string, preferred: Pref
     return role?.mayCreate !== true || wasSetAside(runner, schema, preferred);
   }
   // Ports and domains can change, and other addresses prove nothing. Only another namespace shows another release.
-  const [stored, own] = [member.raftAddr, preferred.raftAddr].map(namespaceOf);
+  const [stored, own] = [address, preferred.raftAddr].map(namespaceOf);
   return stored === undefined || own === undefined || stored === own;
 }
 
@@ -80,8 +80,8 @@ async function wasSetAside(runner: QueryRunner, schema: string, preferred: Prefe
   )) as readonly { readonly name: string }[];
   const own = namespaceOf(preferred.raftAddr);
   for (const { name } of removed) {
-    const member = await storedMember(runner, { schema: name, nodeId: preferred.nodeId });
-    if (member !== null && own !== undefined && namespaceOf(member.raftAddr) === own) {
+    const address = await storedAddress(runner, { schema: name, nodeId: preferred.nodeId });
+    if (address !== null && own !== undefined && namespaceOf(address) === own) {
       return true;
     }
   }

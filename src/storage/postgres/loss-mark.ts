@@ -1,10 +1,12 @@
 import { LostWritesError, StorageError } from '../errors/storage.errors.js';
-import { markTimestamp } from '../sql/migrate.js';
+import { markTimestamps } from '../sql/marks.js';
 import type { PostgresSession } from './postgres-session.js';
+
+const markTimestamp = markTimestamps.lostWrites;
 
 /**
  * The record that a schema lacks acknowledged writes. Only the process that made those writes can notice that, so it
- * tells later ones. The mark is a row among the migrations, where it also stops versions that do not know it (ADR 4).
+ * tells later ones.
  */
 export class LossMark {
   constructor(

@@ -10,6 +10,9 @@ import { toPostgresError } from './postgres-error.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { quoted, schemaExists } from './postgres-schema.js';
+import type { PostgresSession } from './postgres-session.js';
+
+const infix = '_removed_';
 
 /** Characters of the instance id in the name: enough to distinguish two of them. */
 const shownIdLength = 12;
@@ -24,7 +27,6 @@ const retryMs = 200;
  * @throws StorageError if that is impossible.
  */
 export async function setSchemaAside(options: PostgresOptions, instanceId: InstanceId): Promise<string> {
-  const suffix = `_removed_${instanceId.slice(0, shownIdLength)}`;
   const deadlineMs = performance.now() + options.timeoutMs;
   const passwordFile = new PasswordFile(options);
   let schema: string | null = null;
@@ -33,7 +35,7 @@ export async function setSchemaAside(options: PostgresOptions, instanceId: Insta
       const current = await passwordFile.currentOptions();
       // Chosen once: after a rename whose response was lost, the choice could be another.
       schema ??= await chooseSchema(current);
-      const name = cutTo(schema, postgresNameBytesMax - suffix.length) + suffix;
+      const name = setAsidePrefix(schema) + instanceId.slice(0, shownIdLength);
       await rename({ ...current, schema }, name);
       return `schema ${name}`;
     } catch (error) {
@@ -44,6 +46,19 @@ export async function setSchemaAside(options: PostgresOptions, instanceId: Insta
     }
     await sleep(retryMs);
   }
+}
+
+/** The schemas that {@link setSchemaAside} has made of the one of this session. */
+export function listSetAside(session: PostgresSession, schema: string): Promise<string[]> {
+  return session.run(async () => {
+    const sql = 'SELECT nspname AS name FROM pg_namespace WHERE starts_with(nspname::text, $1) ORDER BY 1';
+    const rows = await session.query<{ readonly name: string }>(sql, [setAsidePrefix(schema)]);
+    return rows.map(({ name }) => `the schema ${name}`);
+  });
+}
+
+function setAsidePrefix(schema: string): string {
+  return cutTo(schema, postgresNameBytesMax - infix.length - shownIdLength) + infix;
 }
 
 /**

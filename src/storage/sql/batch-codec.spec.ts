@@ -1,8 +1,10 @@
+import { crc32 } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { at } from '../../lib/assert.js';
 import { equalBytes } from '../../lib/bytes.js';
 import type { Entry } from '../../raft/index.js';
-import { cutBatch, decodeBatch, encodeBatches, requireChecksum } from './batch-codec.js';
+import { decodeBatch, encodeBatches, openBatch, sealBatch } from './batch-codec.js';
+import { cipherOf, plaintext } from './row-cipher.js';
 
 function entriesOf(sizes: readonly number[], first = 1): Entry[] {
   return sizes.map((size, place) => ({
@@ -43,13 +45,14 @@ describe('a batch', () => {
     expect(batch.payload.buffer.byteLength).toBe(batch.payload.length);
   });
 
-  it('is cut below an index', () => {
-    const entries = entriesOf([5, 6, 7, 8], 3);
-    const cut = cutBatch(at(encodeBatches(entries), 0), 5);
+  it('keeps no checksum of its plaintext when it is encrypted', () => {
+    const cipher = cipherOf('ab'.repeat(32));
+    const batch = at(encodeBatches(entriesOf([20, 20])), 0);
+    const sealed = sealBatch(cipher, batch);
 
-    requireChecksum(cut);
-    expect([cut.firstIndex, cut.lastIndex, cut.lastTerm]).toEqual([3, 4, 1]);
-    expect(decodeBatch(cut)).toEqual(entries.slice(0, 2));
+    expect(sealed.checksum).toBe(crc32(sealed.payload));
+    expect(openBatch(cipher, sealed)).toEqual(batch);
+    expect(() => openBatch(cipher, { ...sealed, firstIndex: 2 })).toThrow('was altered');
   });
 
   it('is damaged when any bit differs', () => {
@@ -57,10 +60,7 @@ describe('a batch', () => {
     const payload = batch.payload.slice();
     payload[30] = (payload[30] ?? 0) ^ 1;
 
-    expect(() => {
-      requireChecksum({ ...batch, payload });
-    }).toThrow('do not match their checksum');
-    expect(() => cutBatch({ ...batch, payload }, 2)).toThrow('do not match their checksum');
+    expect(() => openBatch(plaintext, { ...batch, payload })).toThrow('do not match their checksum');
   });
 
   it('is damaged when it holds other entries than it claims', () => {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { LessThanOrEqual, MoreThanOrEqual } from 'typeorm';
+import { In, LessThanOrEqual, MoreThanOrEqual } from 'typeorm';
 import type { Repository } from 'typeorm';
-import { assert } from '../../lib/assert.js';
+import { assert, at } from '../../lib/assert.js';
 import { isLaterEpoch } from '../../lib/cluster-epoch.js';
 import type { StoredIdentity } from '../../ports/log-store.port.js';
 import type { HardState, InstanceId, LogIndex, NodeId } from '../../raft/index.js';
@@ -10,12 +10,14 @@ import { LogBaseEntity } from '../entities/log-base.entity.js';
 import { LogBatchEntity } from '../entities/log-batch.entity.js';
 import { NodeIdentityEntity } from '../entities/node-identity.entity.js';
 import { LostWritesError, StorageError, closed, corrupt } from '../errors/storage.errors.js';
-import { cutBatch } from './batch-codec.js';
+import { decodeBatch, encodeBatch, openBatch, sealBatch } from './batch-codec.js';
 import type { EncodedWrite, EntryBatch } from './batch-codec.js';
-import { loadLog, loadPosition, toBatch } from './load-log.js';
+import { loadLog, loadPosition, slicesOf, toBatch, toRow } from './load-log.js';
 import { positionAfter } from './log-position.js';
 import type { LogBase, LogPosition } from './log-position.js';
 import { baseChecksum, identityChecksum, requireRowChecksum } from './row-checksum.js';
+import type { RowCipher } from './row-cipher.js';
+import { RowUpkeep } from './row-upkeep.js';
 import type { SqlSession } from './sql-session.js';
 
 export const logEntities = [LogBatchEntity, HardStateEntity, LogBaseEntity, NodeIdentityEntity];
@@ -48,6 +50,7 @@ export interface FoundLog {
  * again.
  */
 export abstract class LogRepository<Session extends SqlSession = SqlSession> {
+  readonly upkeep: RowUpkeep;
   private readonly batches: Repository<LogBatchEntity>;
   private readonly bases: Repository<LogBaseEntity>;
   private readonly identities: Repository<NodeIdentityEntity>;
@@ -62,6 +65,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     protected readonly session: Session,
     known: readonly LogPosition[] = [],
   ) {
+    this.upkeep = new RowUpkeep(session, { table: 'log_batch', column: 'payload' }, true);
     this.batches = session.getRepository(LogBatchEntity);
     this.bases = session.getRepository(LogBaseEntity);
     this.identities = session.getRepository(NodeIdentityEntity);
@@ -85,7 +89,9 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     return this.session.run(async () => {
       const found = await this.identities.findOneBy({ id: 1 });
       requireOwner(found, nodeId);
-      const position = await loadLog(this.session, take);
+      const position = await loadLog(this.session, (stored) => {
+        take(openBatch(this.upkeep.cipher, stored));
+      });
       requireKept(this.known, position);
       if (found === null && (position.hardState !== null || position.lastIndex > 0)) {
         throw corrupt('the log has no node identity');
@@ -128,6 +134,22 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
   async compact(index: LogIndex): Promise<void> {
     await this.session.runSlices(() => this.compactSlice(index));
     await this.session.giveBackSpace();
+  }
+
+  /** Unlike {@link compact}, it also splits the batch that continues after `index`. */
+  async purge(index: LogIndex): Promise<void> {
+    await this.session.runSlices(() => this.compactSlice(index));
+    await this.session.run(() => this.cutThrough(index));
+    await this.upkeep.recordErased(index);
+  }
+
+  convert(next: RowCipher): Promise<void> {
+    return this.upkeep.convert(next, async () => {
+      for await (const rows of slicesOf(this.session)) {
+        await this.batches.delete({ firstIndex: In(rows.map(({ firstIndex }) => firstIndex)) });
+        await this.batches.insert(rows.map((row) => toRow(sealBatch(next, this.opened(row)))));
+      }
+    });
   }
 
   close(): Promise<void> {
@@ -173,7 +195,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     // Nobody else writes to the log, so its end is known, and an append needs to delete nothing first.
     const isAppending = reset === null && (first === null || first.firstIndex === before.lastIndex + 1);
     if (isAppending && batches.length <= 1 && identity === null) {
-      await this.append(first, hardState);
+      await this.append(first && this.sealed(first), hardState);
       this.session.recordWritten(first?.payload.length ?? 0);
     } else {
       const bytes = batches.reduce((sum, batch) => sum + batch.payload.length, 0);
@@ -198,7 +220,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
       await this.cutAt(first.firstIndex);
     }
     for (const batch of batches) {
-      await this.append(batch, null);
+      await this.append(this.sealed(batch), null);
     }
   }
 
@@ -208,10 +230,42 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
       where: { firstIndex: LessThanOrEqual(index) },
       order: { firstIndex: 'DESC' },
     });
-    const kept =
-      row !== null && row.firstIndex < index && row.lastIndex >= index ? cutBatch(toBatch(row), index) : null;
-    await this.removeFrom(kept?.firstIndex ?? index);
-    await this.append(kept, null);
+    if (row === null || row.firstIndex === index || row.lastIndex < index) {
+      await this.removeFrom(index);
+      return;
+    }
+    const kept = encodeBatch(decodeBatch(this.opened(row)).slice(0, index - row.firstIndex));
+    await this.removeFrom(row.firstIndex);
+    await this.append(this.sealed(kept), null);
+  }
+
+  /** Removes the entries up to `index` from the first batch. A conflict may have cut off the others meanwhile. */
+  private async cutThrough(index: LogIndex): Promise<void> {
+    const position = this.openPosition();
+    assert(position.lastIndex >= index, 'the stored log reaches the entry through which it is purged');
+    const row = await this.batches.findOneBy({ firstIndex: LessThanOrEqual(index) });
+    if (row === null) {
+      return;
+    }
+    const entries = decodeBatch(this.opened(row));
+    const base = { index, term: at(entries, index - row.firstIndex).term };
+    const kept = entries.filter((entry) => entry.index > index);
+    await this.session.transaction(row.byteLength, async () => {
+      await this.batches.delete({ firstIndex: row.firstIndex });
+      if (kept.length > 0) {
+        await this.append(this.sealed(encodeBatch(kept)), null);
+      }
+      await this.putBase(base);
+    });
+    this.position = { ...position, base };
+  }
+
+  private sealed(batch: EntryBatch): EntryBatch {
+    return sealBatch(this.upkeep.cipher, batch);
+  }
+
+  private opened(row: LogBatchEntity): EntryBatch {
+    return openBatch(this.upkeep.cipher, toBatch(row));
   }
 
   private async removeFrom(index: LogIndex): Promise<void> {

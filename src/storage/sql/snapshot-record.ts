@@ -2,9 +2,11 @@ import { crc32 } from 'node:zlib';
 import { ByteWriter } from '../../lib/bytes.js';
 import { decodeConfiguration, encodeConfiguration } from '../../raft/index.js';
 import type { SnapshotMetadata } from '../../raft/index.js';
+import type { SnapshotChunkEntity } from '../entities/snapshot-chunk.entity.js';
 import type { SnapshotEntity } from '../entities/snapshot.entity.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { corrupt, newerVersion } from '../errors/storage.errors.js';
+import type { RowCipher } from './row-cipher.js';
 
 /** Version of the format of a row; a newer one is refused. */
 const snapshotFormatVersion = 1;
@@ -77,8 +79,37 @@ export function requireKnownFormat(row: SnapshotEntity): void {
   }
 }
 
-/** CRC-32 of a chunk's data, the id of its snapshot and its number. */
-export function chunkChecksum(place: { snapshotId: number; chunk: number }, data: Uint8Array): number {
+type ChunkPlace = Pick<SnapshotChunkEntity, 'snapshotId' | 'chunk'>;
+
+export function sealChunk(cipher: RowCipher, place: ChunkPlace, plain: Uint8Array): Readonly<SnapshotChunkEntity> {
+  const sealed = cipher.seal(plain, placeText(place));
+  const data = Buffer.from(sealed.buffer, sealed.byteOffset, sealed.length);
+  return { ...place, checksum: chunkChecksum(place, data), data };
+}
+
+/** Verifies and decrypts the row of a chunk. @throws StorageError CORRUPT, also if there is none. */
+export function openChunk(
+  cipher: RowCipher,
+  { snapshot, chunk }: { readonly snapshot: SnapshotEntity; readonly chunk: number },
+  found: SnapshotChunkEntity | null,
+): Uint8Array {
+  const name = `chunk ${chunk} of the snapshot at entry ${snapshot.lastIncludedIndex}`;
+  if (found === null) {
+    throw corrupt(`${name} is missing`);
+  }
+  const place = { snapshotId: snapshot.id, chunk };
+  if (chunkChecksum(place, found.data) !== found.checksum) {
+    throw corrupt(`${name} does not match its checksum`);
+  }
+  return cipher.open(new Uint8Array(found.data.buffer, found.data.byteOffset, found.data.length), placeText(place));
+}
+
+function placeText({ snapshotId, chunk }: ChunkPlace): string {
+  return `chunk ${chunk} of snapshot ${snapshotId}`;
+}
+
+/** CRC-32 of a chunk's stored data, the id of its snapshot and its number. */
+export function chunkChecksum(place: ChunkPlace, data: Uint8Array): number {
   return crc32(data, crc32(new ByteWriter(16).u53(place.snapshotId).u53(place.chunk).finish()));
 }
 

@@ -10,7 +10,9 @@ import { SnapshotOwnerEntity } from '../entities/snapshot-owner.entity.js';
 import { SnapshotEntity } from '../entities/snapshot.entity.js';
 import { StorageError, corrupt } from '../errors/storage.errors.js';
 import type { FoundLog } from './log.repository.js';
-import { chunkChecksum, draftColumns, requireKnownFormat, toColumns, toMetadata } from './snapshot-record.js';
+import type { RowCipher } from './row-cipher.js';
+import { RowUpkeep } from './row-upkeep.js';
+import { draftColumns, openChunk, requireKnownFormat, sealChunk, toColumns, toMetadata } from './snapshot-record.js';
 import type { EncodedMetadata } from './snapshot-record.js';
 import type { SqlSession } from './sql-session.js';
 
@@ -41,6 +43,7 @@ interface Draft {
 export class SnapshotRepository {
   /** See `SnapshotStore.onVerification`. */
   onVerification = ignoreVerification;
+  readonly upkeep: RowUpkeep;
   private readonly snapshots: Repository<SnapshotEntity>;
   private readonly chunks: Repository<SnapshotChunkEntity>;
   private readonly owners: Repository<SnapshotOwnerEntity>;
@@ -55,6 +58,7 @@ export class SnapshotRepository {
     readonly session: SqlSession,
     private readonly warn: (message: string) => void,
   ) {
+    this.upkeep = new RowUpkeep(session, { table: 'snapshot_chunk', column: 'data' }, false);
     this.snapshots = session.getRepository(SnapshotEntity);
     this.chunks = session.getRepository(SnapshotChunkEntity);
     this.owners = session.getRepository(SnapshotOwnerEntity);
@@ -96,7 +100,8 @@ export class SnapshotRepository {
         await this.drop(rows.filter((row) => row.state !== 'complete').map((row) => row.id));
       });
       await this.session.setDurable(false);
-      this.nextId = Math.max(0, ...ids, ...stray) + 1;
+      // After an outage, this process still remembers the ids of deleted snapshots as verified or damaged.
+      this.nextId = Math.max(this.nextId - 1, ...ids, ...stray) + 1;
       this.drafts.clear();
     });
     this.scheduleSweep();
@@ -135,11 +140,8 @@ export class SnapshotRepository {
     return this.session.run(async () => {
       const open = this.openDraft(draft);
       assert(chunk === open.nextChunk, `chunk ${open.nextChunk} of the snapshot is due, not ${chunk}`);
-      const checksum = chunkChecksum({ snapshotId: open.id, chunk }, data);
-      const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-      await this.session.transaction(data.length, () =>
-        this.chunks.insert({ snapshotId: open.id, chunk, checksum, data: bytes }),
-      );
+      const row = sealChunk(this.upkeep.cipher, { snapshotId: open.id, chunk }, data);
+      await this.session.transaction(data.length, () => this.chunks.insert(row));
       open.nextChunk += 1;
       open.byteCount += data.length;
     });
@@ -183,13 +185,57 @@ export class SnapshotRepository {
       if (row === undefined || chunk < 0 || chunk >= row.chunkCount) {
         return null;
       }
-      return requireChunk(row, chunk, await this.chunks.findOneBy({ snapshotId: row.id, chunk }));
+      return this.readChunk(row, chunk);
+    });
+  }
+
+  /** Deletes the snapshots before `index`. It stays unfinished while one is being received, which may be among them. */
+  async purge(index: LogIndex): Promise<void> {
+    const isReceiving = await this.keepOnly((complete) => {
+      const kept = complete.filter((row) => row.lastIncludedIndex >= index);
+      assert(kept.length > 0, 'a snapshot covers the entries that are purged');
+      return kept;
+    });
+    if (!isReceiving) {
+      await this.upkeep.recordErased(index);
+    }
+  }
+
+  /** Keeps only the newest snapshot that is intact. An older one was not verified, and its damage would stop the conversion. */
+  async convert(next: RowCipher): Promise<void> {
+    await this.latest();
+    await this.keepOnly((complete) => complete.slice(0, 1));
+    await this.upkeep.convert(next, async () => {
+      for (const row of await this.complete()) {
+        for (let chunk = 0; chunk < row.chunkCount; chunk += 1) {
+          const place = { snapshotId: row.id, chunk };
+          const { checksum, data } = sealChunk(next, place, await this.readChunk(row, chunk));
+          await this.chunks.update(place, { checksum, data });
+        }
+      }
     });
   }
 
   /** Waits for the pending calls, then disconnects. */
   close(): Promise<void> {
     return this.session.close();
+  }
+
+  /** Deletes every row besides the selected snapshots and the open drafts. @returns Whether a snapshot was being received. */
+  private async keepOnly(select: (complete: SnapshotEntity[]) => SnapshotEntity[]): Promise<boolean> {
+    const isReceiving = await this.session.run(async () => {
+      const kept = new Set([...select(await this.complete()), ...this.drafts.values()].map(({ id }) => id));
+      const others = (await this.snapshots.find()).map(({ id }) => id).filter((id) => !kept.has(id));
+      await this.session.transaction(0, () => this.drop(others));
+      return this.drafts.has('received');
+    });
+    await this.sweep();
+    return isReceiving;
+  }
+
+  private async readChunk(snapshot: SnapshotEntity, chunk: number): Promise<Uint8Array> {
+    const found = await this.chunks.findOneBy({ snapshotId: snapshot.id, chunk });
+    return openChunk(this.upkeep.cipher, { snapshot, chunk }, found);
   }
 
   private openDraft(draft: SnapshotDraft): Draft {
@@ -277,7 +323,8 @@ export class SnapshotRepository {
         const last = Math.min(until, chunk + chunksPerQuery) - 1;
         found = await this.chunks.find({ where: { snapshotId: row.id, chunk: Between(chunk, last) } });
       }
-      const data = requireChunk(row, chunk, found.find((each) => each.chunk === chunk) ?? null);
+      const stored = found.find((each) => each.chunk === chunk) ?? null;
+      const data = openChunk(this.upkeep.cipher, { snapshot: row, chunk }, stored);
       bytes += data.length;
       await this.onVerification({ kind: 'chunk', data });
     }
@@ -314,15 +361,4 @@ export class SnapshotRepository {
     );
     return true;
   }
-}
-
-function requireChunk(row: SnapshotEntity, chunk: number, found: SnapshotChunkEntity | null): Uint8Array {
-  const name = `chunk ${chunk} of the snapshot at entry ${row.lastIncludedIndex}`;
-  if (found === null) {
-    throw corrupt(`${name} is missing`);
-  }
-  if (chunkChecksum({ snapshotId: row.id, chunk }, found.data) !== found.checksum) {
-    throw corrupt(`${name} does not match its checksum`);
-  }
-  return new Uint8Array(found.data.buffer, found.data.byteOffset, found.data.byteLength);
 }

@@ -10,6 +10,10 @@ class FakeSession extends SqlSession {
     return Promise.resolve();
   }
 
+  rebuild(): Promise<null> {
+    return Promise.resolve(null);
+  }
+
   protected begin(): Promise<unknown> {
     return this.runner.query('BEGIN');
   }

@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InstanceId } from '../../raft/index.js';
 import { makeLevel, syncDirectory } from './data-directory.js';
@@ -28,6 +29,12 @@ export function finishSettingAside(dataDir: string): void {
   for (const name of names.filter((each) => each.startsWith('removed-') && each.endsWith(unfinished))) {
     moveAll(dataDir, join(dataDir, name.slice(0, -unfinished.length)));
   }
+}
+
+/** The paths of the removed instances' data, and of damaged write-ahead logs. Empty if the folder cannot be listed. */
+export async function listSetAside(dataDir: string): Promise<string[]> {
+  const names = await readdir(dataDir).catch(() => []);
+  return names.filter((name) => /^removed-|-wal\.damaged-/.test(name)).map((name) => join(dataDir, name));
 }
 
 function moveAll(dataDir: string, folder: string): void {

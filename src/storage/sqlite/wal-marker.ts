@@ -62,8 +62,8 @@ export function markWithoutWal(path: string): number | null {
  * empty WAL.
  *
  * A crash cannot leave a shorter WAL beside a marked database: the frame with the mark was synced before the
- * checkpoint, and the WAL never shrinks while it is open. The frame need not be valid, because a crash may interrupt a
- * WAL restart.
+ * checkpoint, and the WAL shrinks only after a checkpoint has cleared the mark. The frame need not be valid, because a
+ * crash may interrupt a WAL restart.
  */
 function hasFirstFrame(walPath: string, pageBytes: number): boolean {
   const start = readHeader(walPath, walFormat.headerBytes + walFormat.frameHeaderBytes + pageBytes);

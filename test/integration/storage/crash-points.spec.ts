@@ -61,7 +61,11 @@ class LogAlone extends StorageClient {
   }
 
   protected ask<Name extends CallName>(name: Name, values: CallValues<Name>): Promise<CallResult<Name>> {
-    return answerCall(new NodeTables(this.log, null as never), name, values);
+    return answerCall(
+      new NodeTables(this.log, null as never, { listSetAside: () => Promise.resolve([]) }),
+      name,
+      values,
+    );
   }
 
   protected disconnect(): Promise<void> {

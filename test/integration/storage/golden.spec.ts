@@ -20,9 +20,10 @@ import { contentsOf, readBack } from '../../support/golden/read-back.js';
 import type { GoldenCluster, GoldenNode } from '../../support/golden/read-back.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
+import { idOf, keyA } from '../../support/storage/secret-data.js';
 
 /** What each start opens: the same data, by a process of its own. */
-type Start = () => Stores;
+type Start = (keys?: readonly string[]) => Stores;
 
 const all = goldenData();
 
@@ -40,7 +41,7 @@ async function loadSchema({ schema }: PostgresFixture, file: string): Promise<vo
   await server.query(`CREATE SCHEMA ${schema}; SET search_path TO ${schema};\n${readFileSync(file, 'utf8')}`);
 }
 
-/** The data are what they were, can be written, and can be opened once more. */
+/** The data are what they were, can be written, and can be opened once more, also after each conversion. */
 async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode, hasTokens: boolean): Promise<void> {
   const first = start();
   const found = await readBack(first, node.id);
@@ -61,12 +62,19 @@ async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode
   await first.log.write({ reset: null, entries: [entry], hardState: { currentTerm, votedFor, commitIndex: index } });
   await first.log.close();
 
-  const second = start();
-  const again = await readBack(second, node.id);
-  await second.log.close();
-  expect(again.node).toMatchObject({ lastIndex: index, commitIndex: index, bootNumber: node.bootNumber + 2 });
-  expect(again.state.revision).toBe(state.revision + 1);
-  expect(again.state.keys.filter(({ key }) => key !== 'new')).toEqual(state.keys);
+  for (const [starts, keys] of [[], [keyA], ['none', keyA], []].entries()) {
+    const later = start(keys);
+    const again = await readBack(later, node.id);
+    await later.log.close();
+    expect(again.node).toMatchObject({
+      lastIndex: index,
+      commitIndex: index,
+      bootNumber: node.bootNumber + 2 + starts,
+    });
+    expect(later.log.protection?.encryptionKey).toBe(idOf(keys[0] ?? 'none'));
+    expect(again.state.revision).toBe(state.revision + 1);
+    expect(again.state.keys.filter(({ key }) => key !== 'new')).toEqual(state.keys);
+  }
 }
 
 it('there are data of every version that is named in a folder', () => {
@@ -100,7 +108,12 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
     cpSync(join(folder, part, node.id), copy, { recursive: true });
     const warnings: string[] = [];
     try {
-      await isUsable(() => new LocalSqliteStores(copy, (warning) => warnings.push(warning)), cluster, node, hasTokens);
+      await isUsable(
+        (keys) => new LocalSqliteStores(copy, (warning) => warnings.push(warning), keys),
+        cluster,
+        node,
+        hasTokens,
+      );
     } finally {
       rmSync(root, { recursive: true, force: true });
     }
@@ -112,7 +125,7 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
       const fixture = new PostgresFixture(server);
       await loadSchema(fixture, join(folder, 'postgres', `${node.id}.sql`));
       try {
-        await isUsable(() => fixture.start(), postgres, node, hasTokens);
+        await isUsable((keys) => fixture.start(keys), postgres, node, hasTokens);
       } finally {
         await fixture.remove();
       }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DataSource } from 'typeorm';
 import { sqliteFile } from '../../../src/storage/sqlite/connect-sqlite.js';
@@ -23,6 +23,9 @@ export interface DamageFixture extends StoreFixture {
 
   /** Everything that is stored, for comparisons. */
   content(): Promise<unknown>;
+
+  /** Whether the text is in a file of the data, also in its free space. */
+  shows(text: string): Promise<boolean>;
 }
 
 export class SqliteDamageFixture extends SqliteFixture implements DamageFixture {
@@ -51,6 +54,15 @@ export class SqliteDamageFixture extends SqliteFixture implements DamageFixture 
   content(): Promise<readonly string[]> {
     return Promise.resolve(['log.db', 'snapshot.db'].map((file) => readFileSync(this.path(file), 'base64')));
   }
+
+  shows(text: string): Promise<boolean> {
+    return Promise.resolve(folderShows(this.dataDir, text));
+  }
+}
+
+export function folderShows(folder: string, text: string): boolean {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return files.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(text));
 }
 
 /** What a start writes down of itself, and is no data: whose turn it is. */
@@ -82,5 +94,16 @@ export class PostgresDamageFixture extends PostgresFixture implements DamageFixt
       content[table] = rows.map((row) => String(row.row));
     }
     return content;
+  }
+
+  /** The text must be in data that Postgres does not compress. */
+  async shows(text: string): Promise<boolean> {
+    await this.server.query('CHECKPOINT');
+    const found = await this.server.query(
+      `SELECT 1 FROM pg_class, unnest(ARRAY[oid, reltoastrelid]) AS relation WHERE relnamespace = $1::regnamespace
+       AND position($2 IN pg_read_binary_file(pg_relation_filepath(relation))) > 0`,
+      [this.schema, Buffer.from(text)],
+    );
+    return found.length > 0;
   }
 }

@@ -2,7 +2,7 @@ import { assert, at } from '../../../src/lib/assert.js';
 import { isLaterEpoch } from '../../../src/lib/cluster-epoch.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import type { LogWrite, StoredIdentity, StoredLog } from '../../../src/ports/log-store.port.js';
-import { LogStore, emptyWrite } from '../../../src/ports/log-store.port.js';
+import { LogStore, emptyWrite, unprotected } from '../../../src/ports/log-store.port.js';
 import type { SnapshotDraft } from '../../../src/ports/snapshot-store.port.js';
 import { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
 import type { Entry, LogIndex, NodeId, SnapshotMetadata } from '../../../src/raft/index.js';
@@ -36,6 +36,7 @@ export class InMemoryDisk {
   snapshots: readonly StoredSnapshot[] = [];
   /** While it is set, calls that need space fail. */
   isFull = false;
+  erasedIndex = 0;
   private process: DiskProcess | null = null;
   private gate: Deferred<null> | null = null;
   private fault: StorageError | null = null;
@@ -192,15 +193,36 @@ export class InMemoryLogStore extends LogStore {
     });
   }
 
+  convert(): Promise<void> {
+    this.protection = { ...unprotected, erasedIndex: this.disk.erasedIndex };
+    return Promise.resolve();
+  }
+
   compact(index: LogIndex): Promise<void> {
     return this.change(() => {
-      const { position, entries } = this.disk;
-      const last = entries.filter((entry) => entry.index <= index).at(-1);
-      if (last !== undefined) {
-        this.disk.position = { ...position, base: { index: last.index, term: last.term } };
-        this.disk.entries = entries.filter((entry) => entry.index > index);
-      }
+      this.removeThrough(index);
     });
+  }
+
+  async purge(index: LogIndex): Promise<void> {
+    await this.change(() => {
+      const { disk } = this;
+      disk.snapshots = disk.snapshots.filter(({ metadata }) => metadata.lastIncludedIndex >= index);
+      assert(index === 0 || disk.snapshots.length > 0, 'a snapshot covers the entries that are purged');
+      assert(disk.position.lastIndex >= index, 'the stored log reaches the entry through which it is purged');
+      this.removeThrough(index);
+      disk.erasedIndex = Math.max(disk.erasedIndex, index);
+    });
+    await this.convert();
+  }
+
+  private removeThrough(index: LogIndex): void {
+    const { position, entries } = this.disk;
+    const last = entries.filter((entry) => entry.index <= index).at(-1);
+    if (last !== undefined) {
+      this.disk.position = { ...position, base: { index: last.index, term: last.term } };
+      this.disk.entries = entries.filter((entry) => entry.index > index);
+    }
   }
 
   close(): Promise<void> {

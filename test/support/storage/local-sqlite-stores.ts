@@ -15,8 +15,8 @@ export class LocalSqliteStores {
   readonly log: SqlLogStore;
   readonly snapshots: SqlSnapshotStore;
 
-  constructor(dataDir: string, warn: (message: string) => void) {
-    const client = new LocalClient(dataDir, warn);
+  constructor(dataDir: string, warn: (message: string) => void, keys?: readonly string[]) {
+    const client = new LocalClient(dataDir, warn, keys);
     this.log = new SqlLogStore(client);
     this.snapshots = new SqlSnapshotStore(client);
   }
@@ -28,13 +28,14 @@ class LocalClient extends StorageClient {
   constructor(
     private readonly dataDir: string,
     private readonly warn: (message: string) => void,
+    private readonly keys: readonly string[] | undefined,
   ) {
     super({ onWarning: warn, onFailure: () => undefined });
   }
 
   protected async connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     const isFirst = this.tables === null;
-    const tables = this.tables ?? (await connectSqlite(this.dataDir, this.warn));
+    const tables = this.tables ?? (await connectSqlite(this.dataDir, this.warn, this.keys));
     tables.snapshots.onVerification = (step) => this.onVerification(step);
     this.tables = tables;
     try {

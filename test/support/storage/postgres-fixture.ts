@@ -42,11 +42,14 @@ export class PostgresFixture implements StoreFixture {
     };
   }
 
-  start(): StartedStores & { readonly client: PostgresClient } {
-    const client = new PostgresClient(this.options, {
-      onWarning: (message) => this.warnings.push(message),
-      onFailure: (error) => this.failures.push(error),
-    });
+  start(keys = this.overrides.keys): StartedStores & { readonly client: PostgresClient } {
+    const client = new PostgresClient(
+      { ...this.options, keys },
+      {
+        onWarning: (message) => this.warnings.push(message),
+        onFailure: (error) => this.failures.push(error),
+      },
+    );
     this.clients.push(client);
     return { client, log: new SqlLogStore(client), snapshots: new SqlSnapshotStore(client) };
   }

@@ -18,12 +18,27 @@ export interface StartedStores {
 
 /** Data of one node and the processes that use it one after the other. */
 export interface StoreFixture {
-  /** Stores of a new process. */
-  start(): StartedStores;
+  /** Stores of a new process. @param keys - The lines of its key file. */
+  start(keys?: readonly string[]): StartedStores;
   /** Ends the running process as a loss of power would, with calls unfinished. */
   crash(): Promise<void>;
   /** Ends what runs and removes the data. */
   remove(): Promise<void>;
+}
+
+/** The same data, encrypted. Every opening converts them, as a start does. */
+export function encrypted(fixture: StoreFixture): StoreFixture {
+  const start = (): StartedStores => {
+    const stores = fixture.start(['ab'.repeat(32)]);
+    const open = stores.log.open.bind(stores.log);
+    stores.log.open = async (nodeId) => {
+      const opened = await open(nodeId);
+      await stores.log.convert();
+      return opened;
+    };
+    return stores;
+  };
+  return { start, crash: () => fixture.crash(), remove: () => fixture.remove() };
 }
 
 export class InMemoryFixture implements StoreFixture {
@@ -76,8 +91,8 @@ abstract class DirectoryFixture implements StoreFixture {
 export class SqliteFixture extends DirectoryFixture {
   private readonly started: LocalSqliteStores[] = [];
 
-  start(): LocalSqliteStores {
-    const stores = new LocalSqliteStores(this.dataDir, (message) => this.warnings.push(message));
+  start(keys?: readonly string[]): LocalSqliteStores {
+    const stores = new LocalSqliteStores(this.dataDir, (message) => this.warnings.push(message), keys);
     this.started.push(stores);
     return stores;
   }

@@ -3,8 +3,8 @@ import { createRequire } from 'node:module';
 import pg from 'pg';
 import { sqliteAddon } from '../../../src/storage/sqlite/sqlite-addon.js';
 
-/** Called in place of a statement, which `run` sends; SQLite's follows when this has returned, whatever it returns. */
-export type AroundStatement = (run: () => Promise<unknown>, sql: string) => Promise<unknown>;
+/** Called in place of a statement, which `run` sends; SQLite's follows when this has returned, whatever it returns. `file` is SQLite's. */
+export type AroundStatement = (run: () => Promise<unknown>, sql: string, file?: string) => Promise<unknown>;
 
 type Query = (...args: unknown[]) => Promise<unknown>;
 
@@ -32,6 +32,7 @@ export function watchDrivers(): () => void {
 
 interface SqliteStatement {
   readonly source: string;
+  readonly database: { readonly name: string };
   run: (...values: unknown[]) => unknown;
   all: (...values: unknown[]) => unknown;
 }
@@ -49,7 +50,7 @@ function watchSqlite(): () => void {
   const { run, all } = prototype;
   const watched = (original: SqliteStatement['run']) =>
     function (this: SqliteStatement, ...values: unknown[]): unknown {
-      void watches.getStore()?.around?.(() => Promise.resolve(), this.source);
+      void watches.getStore()?.around?.(() => Promise.resolve(), this.source, this.database.name);
       return original.apply(this, values);
     };
   Object.assign(prototype, { run: watched(run), all: watched(all) });

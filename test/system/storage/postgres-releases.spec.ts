@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { loadSettings } from '../../../src/config/reading/load-settings.js';
+import { at } from '../../../src/lib/assert.js';
 import { storageOptions } from '../../../src/storage/storage.config.js';
 import { Configuration, encodeConfiguration } from '../../../src/raft/index.js';
 import type { Entry } from '../../../src/raft/index.js';
@@ -8,7 +9,7 @@ import type { PostgresOptions } from '../../../src/storage/postgres/postgres-opt
 import { setAside } from '../../../src/storage/set-aside.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
-import { append, entry, hardState } from '../../support/storage/samples.js';
+import { append, entry, hardState, metadata } from '../../support/storage/samples.js';
 import type { StartedStores } from '../../support/storage/store-fixture.js';
 
 const id = 'kv-0';
@@ -129,6 +130,41 @@ describeWithPostgres('releases of one name in one database', () => {
 
     expect(await placeOf(optionsIn('staging'))).toBe('the schema raftdb_staging_kv-0');
     expect(await placeOf(optionsIn('production'))).toBe('the schema raftdb_kv-0');
+  });
+
+  it.each([
+    [
+      'that names the node and a member elsewhere',
+      [
+        [id, 'production'],
+        ['other', 'elsewhere'],
+      ],
+      'raftdb_staging_kv-0',
+    ],
+    ['that names only another member', [['other', 'production']], 'raftdb_staging_kv-0'],
+    ['missing', [], 'raftdb_kv-0'],
+  ])('never take an encrypted log for empty, with a snapshot %s', async (_what, members, inStaging) => {
+    const keys = ['ab'.repeat(32)];
+    const { log, snapshots } = await earlierNode(addressIn('production'));
+    if (members.length > 0) {
+      const configuration = new Configuration(
+        members.map(([name = '', namespace = '']) => ({
+          ...at(membersAt(addressIn(namespace)).members, 0),
+          id: name,
+          instanceId: name,
+        })),
+      );
+      await snapshots.begin('local');
+      await snapshots.write('local', 0, Uint8Array.of(1));
+      await snapshots.commit('local', { ...metadata(1, [Uint8Array.of(1)]), configuration });
+    }
+    await log.close();
+    const converted = await open({ ...optionsIn('production'), keys });
+    await converted.log.convert();
+    await converted.log.close();
+
+    expect(await placeOf({ ...optionsIn('production'), keys })).toBe('the schema raftdb_kv-0');
+    expect(await placeOf({ ...optionsIn('staging'), keys })).toBe(`the schema ${inStaging}`);
   });
 
   it('set aside only their own schema', async () => {

@@ -12,6 +12,7 @@ let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'raftdb-spellings-'));
   writeFileSync(join(folder, 'secret'), `${'geheim-'.repeat(6)}\n`);
+  writeFileSync(join(folder, 'keys'), 'ab'.repeat(32));
 });
 
 afterAll(() => {
@@ -62,6 +63,7 @@ function rightText(setting: Setting): string {
         postgresUrl: 'postgres://db.test/app',
         secret: 'geheim',
         secretFile: join(folder, 'secret'),
+        keyFile: join(folder, 'keys'),
         file: join(folder, 'file'),
         folder,
         schema: 'nodes',

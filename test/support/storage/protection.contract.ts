@@ -1,0 +1,153 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { DamageFixture } from './damage-fixture.js';
+import { append, entries, hardState, metadata, places, takeSnapshot } from './samples.js';
+import { eraseIndex, fill, idOf, keyA, keyB, started, verified } from './secret-data.js';
+import { watchDrivers, watchStatements } from './watch-statements.js';
+import type { AroundStatement } from './watch-statements.js';
+
+const whole = { firstIndex: 1, snapshotIndex: 6 };
+
+/** Encryption and purging, whatever the database. */
+export function describeProtection(name: string, create: () => DamageFixture): void {
+  let fixture: DamageFixture;
+
+  const startAndFill = async (keys?: readonly string[]) => {
+    const stores = await started(fixture.start(keys));
+    await fill(stores);
+    return stores;
+  };
+  const store = async (keys?: readonly string[]) => (await startAndFill(keys)).log.close();
+  const damageSnapshot = (id: number) =>
+    fixture.change('snapshot', `UPDATE snapshot_chunk SET data = ${fixture.flipped('data')} WHERE snapshot_id = ${id}`);
+
+  describe(`${name}: protection`, () => {
+    beforeEach(() => {
+      fixture = create();
+    });
+
+    afterEach(() => fixture.remove());
+
+    it('encrypts, rotates and decrypts at a start, and leaves no plaintext in between', async () => {
+      await store();
+      const seen = [await fixture.shows('CANARY')];
+      for (const keys of [[keyA], [keyB, keyA], [keyB], ['none', keyB], []]) {
+        const stores = fixture.start(keys);
+        expect(await verified(stores)).toEqual(whole);
+        expect(stores.log.protection).toEqual({
+          encryptionKey: idOf(keys[0] ?? 'none'),
+          erasedIndex: 0,
+          hasRemnants: false,
+          remnants: [],
+        });
+        seen.push(await fixture.shows('CANARY'));
+      }
+      expect(seen).toEqual([true, false, false, false, true, true]);
+    });
+
+    it('writes no plaintext with a key, also when a conflict splits a batch', async () => {
+      const { log } = await startAndFill([keyA]);
+      await log.write(append(entries({ first: 10, last: 12 })));
+      await log.write(append(entries({ first: 12, last: 12, term: 2 }), hardState(2, 9)));
+      expect([await fixture.shows('CANARY'), await fixture.shows('11@1')]).toEqual([false, false]);
+      await log.close();
+      expect(places((await fixture.start([keyA]).log.open('n1')).entries)).toMatch(/ 10@1 11@1 12@2$/);
+    });
+
+    it.each([[[keyB]], [['none']], [['none', keyB]], [undefined]])(
+      'refuses the keys %j as such, and changes nothing',
+      async (keys) => {
+        await store([keyA]);
+        const before = await fixture.content();
+
+        const message = expect.stringMatching(`^the data are encrypted with key ${idOf(keyA)}, .*Nothing is damaged`);
+        await expect(fixture.start(keys).log.open('n1')).rejects.toMatchObject({
+          code: 'KEY',
+          isOutage: false,
+          message,
+        });
+        expect([await fixture.content(), fixture.warnings]).toEqual([before, []]);
+      },
+    );
+
+    it('takes damage under the right key for damage, and converts nothing', async () => {
+      await store([keyA]);
+      await fixture.change('log', `UPDATE log_batch SET payload = ${fixture.flipped('payload')} WHERE first_index = 7`);
+      const before = await fixture.content();
+
+      await expect(verified(fixture.start([keyB, keyA]))).rejects.toMatchObject({ code: 'CORRUPT' });
+      expect(await fixture.content()).toEqual(before);
+    });
+
+    it.each([
+      ['newest', 3, 2],
+      ['older', 2, 6],
+    ])(
+      'converts the intact snapshot if the %s one is damaged, and keeps nothing of that',
+      async (_which, id, snapshotIndex) => {
+        await store();
+        await damageSnapshot(id);
+
+        expect(await verified(fixture.start([keyA]))).toEqual({ firstIndex: 1, snapshotIndex });
+        expect(await verified(fixture.start([keyA]))).toEqual({ firstIndex: 1, snapshotIndex });
+        expect(await fixture.shows('CANARY')).toBe(false);
+      },
+    );
+
+    it('keeps a snapshot that follows a damaged one, its conversion and an outage', async () => {
+      await store();
+      await damageSnapshot(3);
+      const stores = await started(fixture.start([keyA]));
+      await started(stores);
+      await takeSnapshot(stores.snapshots, 9);
+
+      expect((await stores.snapshots.latest())?.lastIncludedIndex).toBe(9);
+    });
+
+    it('purges a batch that a conflict cuts at the same time', async () => {
+      const { log, snapshots } = await started(fixture.start());
+      await log.write(append(entries({ first: 1, last: 9 }), hardState(1, eraseIndex)));
+      await takeSnapshot(snapshots, eraseIndex);
+      let conflict: Promise<void> | undefined;
+      const around: AroundStatement = (run, sql) => {
+        if (sql.includes('log_batch')) {
+          conflict ??= Promise.resolve().then(() =>
+            log.write(append(entries({ first: 6, last: 6, term: 2 }), hardState(2, eraseIndex))),
+          );
+        }
+        return run();
+      };
+
+      const unwatch = watchDrivers();
+      await watchStatements(around, () => log.purge(eraseIndex)).finally(unwatch);
+      await conflict;
+
+      expect(places((await log.open('n1')).entries)).toBe('6@2');
+    });
+
+    it('purges exactly through an entry inside a batch, with older snapshots and free space', async () => {
+      const { log } = await startAndFill();
+      await log.purge(eraseIndex);
+
+      expect([await fixture.shows('CANARY-OLD'), await fixture.shows('CANARY-NEW')]).toEqual([false, true]);
+      await log.close();
+      const again = fixture.start();
+      expect(await verified(again)).toEqual({ firstIndex: eraseIndex + 1, snapshotIndex: 6 });
+      expect([log.protection, again.log.protection]).toMatchObject(
+        Array(2).fill({ erasedIndex: eraseIndex, hasRemnants: false }),
+      );
+    });
+
+    it('leaves a purge unfinished while a snapshot is being received, and finishes it afterwards', async () => {
+      const { log, snapshots } = await startAndFill();
+      const chunk = Buffer.from('CANARY-OLD');
+      await snapshots.begin('received');
+      await snapshots.write('received', 0, new Uint8Array(chunk));
+
+      await log.purge(eraseIndex);
+      expect(log.protection).toMatchObject({ erasedIndex: 0, remnants: [expect.stringContaining('partly received')] });
+      await snapshots.commit('received', metadata(3, [chunk]));
+      await log.purge(eraseIndex);
+      expect([log.protection?.erasedIndex, await fixture.shows('CANARY-OLD')]).toEqual([eraseIndex, false]);
+    });
+  });
+}
