@@ -15,6 +15,7 @@ import { NodeMetrics } from './node-metrics.js';
 import { Replica } from './replica.js';
 import { RaftService } from './raft.service.js';
 import { StateLoader } from './start/state-loader.js';
+import { StoragePurger } from './storage-purger.js';
 
 const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<ConsensusSettings>({
   optionsInjectionToken: CONSENSUS_SETTINGS,
@@ -35,6 +36,7 @@ const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<ConsensusSetti
     Enrollment,
     RaftService,
     FreeSpaceMonitor,
+    StoragePurger,
     NodeMetrics,
   ],
   exports: [KeyValueStore, Replica, Enrollment, RaftService, Scheduler],

@@ -3,6 +3,7 @@ import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Clock } from '../ports/clock.port.js';
 import { FreeSpace } from '../ports/free-space.port.js';
+import type { Protection } from '../ports/log-store.port.js';
 import { PeerTransport } from '../ports/peer-transport.port.js';
 import { StateMachine } from '../ports/state-machine.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
@@ -237,6 +238,11 @@ export class RaftService {
   /** Whether this node has a connection to a member, whichever of the two has opened it. */
   isConnectedTo(id: NodeId): boolean {
     return this.transport.isConnectedTo(id);
+  }
+
+  /** See `LogStore.protection`. */
+  get protection(): Protection | null {
+    return this.replica.protection;
   }
 
   /** Asks the storage; sizes that it does not report within an election timeout are null. Never rejects. */

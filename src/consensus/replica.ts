@@ -2,7 +2,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { LogStore } from '../ports/log-store.port.js';
-import type { StoredIdentity } from '../ports/log-store.port.js';
+import type { Protection, StoredIdentity } from '../ports/log-store.port.js';
 import { isOutage } from '../ports/outage.js';
 import type { Outage } from '../ports/outage.js';
 import { PeerTransport } from '../ports/peer-transport.port.js';
@@ -67,6 +67,11 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
     return this.currentIdentity?.clusterId ?? null;
   }
 
+  /** See `LogStore.protection`. */
+  get protection(): Protection | null {
+    return this.log.protection;
+  }
+
   /** Why the storage is unavailable; null if it is not. */
   get outage(): Outage | null {
     return this.loader.outage;
@@ -112,7 +117,9 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
     const loaded = await this.loader.loadAtStart();
     const { identity, durable, isEmpty } = loaded;
     const { nodeId, instanceId, bootNumber, clusterId } = identity;
-    this.logger.log(`data of ${nodeId}, instance ${instanceId}, start ${bootNumber}, in ${this.loader.place}`);
+    const keyId = this.log.protection?.encryptionKey ?? null;
+    const place = `${this.loader.place}${keyId === null ? '' : `, encrypted with key ${keyId}`}`;
+    this.logger.log(`data of ${nodeId}, instance ${instanceId}, start ${bootNumber}, in ${place}`);
     if (clusterId === null) {
       requireEmpty(isEmpty);
       this.lifecycle.enter('joining');

@@ -1,6 +1,6 @@
 import type { PeerMessage } from '../../ports/member-messages.js';
 import type { StateMachine } from '../../ports/state-machine.port.js';
-import type { RaftCore, ReadConfirmation } from '../../raft/index.js';
+import type { LogIndex, RaftCore, ReadConfirmation } from '../../raft/index.js';
 import { Applier } from '../contract/applier.js';
 import type { TermStart } from '../contract/applier.js';
 import { LogWriter } from './log-writer.js';
@@ -154,6 +154,11 @@ export class RaftLoop {
   /** See {@link Snapshotter.hasFailed}. */
   get hasSnapshotFailed(): boolean {
     return this.snapshotter.hasFailed;
+  }
+
+  /** See `PurgePoint.index`. */
+  get purgeIndex(): LogIndex {
+    return this.snapshotter.purgePoint.index;
   }
 
   /** See {@link Applier.digest}. */

@@ -25,7 +25,7 @@ export interface LoadedState {
 }
 
 /**
- * Reads log, hard state and snapshot, and installs the snapshot in the state machine.
+ * Reads log, hard state and snapshot, and installs the snapshot in the state machine. Then it converts the stored data.
  *
  * @param freeCapacity - Called before a snapshot is read into memory.
  * @throws StorageError, NewerFormatError or CorruptStateError if the data cannot be used; nothing was changed then.
@@ -66,6 +66,7 @@ async function loadWith(stores: Stores, target: Target, nodeId: NodeId): Promise
       `the stored commit index ${durable.hardState.commitIndex} lies after the last entry ${lastIndex}`,
     );
   }
+  await stores.log.convert();
   return { identity, durable, isEmpty: hardState === null && entries.length === 0 && snapshot === null };
 }
 

@@ -17,6 +17,7 @@ import type {
 import type { Exclusion, RaftStatus } from '../../../src/consensus/reports/raft-status.js';
 import type { StorageSizes } from '../../../src/consensus/reports/storage-sizes.js';
 import type { NodePhase } from '../../../src/lifecycle/node-lifecycle.js';
+import { unprotected } from '../../../src/ports/log-store.port.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { ComparisonFindings, MemberProgress } from '../../../src/ports/member-messages.js';
 import type { Member, MembershipChange, NodeId } from '../../../src/raft/index.js';
@@ -42,6 +43,7 @@ export class SingleNodeRaft implements Pick<
   | 'waitForLeader'
   | 'status'
   | 'storageSizes'
+  | 'protection'
   | 'leaderId'
   | 'lastContactMs'
   | 'level'
@@ -60,6 +62,7 @@ export class SingleNodeRaft implements Pick<
   lagEntries = 0;
   logBytes = 0;
   sizes: StorageSizes = { usedBytes: 4096, freeBytes: 1_000_000 };
+  protection: RaftService['protection'] = unprotected;
   leaderId: string | null;
   leaderTime: RaftService['leaderTime'] = null;
   configuration: Configuration;
