@@ -12,6 +12,7 @@ const notes: Readonly<Partial<Record<ProblemCode, string>>> = {
   FORBIDDEN: 'The token lacks the named permission.',
   REQUEST_TIMEOUT: 'The request arrived too slowly.',
   CONFLICT: "The cluster's state prevents the change.",
+  RESTORE_IN_PROGRESS: '[Erase](api.md#erasing) the key after it has ended.',
   EXPIRY_REJECTED: 'The [expiry](retries.md#late-requests) has passed or cannot be used.',
   OUT_OF_RANGE: 'An [increment](api.md#increments) would break a bound.',
   NOT_AN_INTEGER: 'The key cannot be [incremented](api.md#increments).',

@@ -56,6 +56,13 @@ export interface Incremented extends Written {
   readonly value: number;
 }
 
+export interface Erased {
+  /** The oldest revision that can still be read, for any key. */
+  readonly oldest: number;
+  /** A member has removed the values from its storage once its `erasedIndex` has reached this. */
+  readonly index: number;
+}
+
 export interface Deleted extends Written {
   /** How many keys there were. */
   readonly deleted: number;

@@ -49,11 +49,27 @@ export interface Warning {
   readonly detail: string;
 }
 
+/** What the stored data of a member can still reveal. */
+export interface StorageProtection {
+  /** The id of their key; null if they are not encrypted. */
+  readonly encryptionKey: string | null;
+  /** The latest erase that has left its log and its snapshots. */
+  readonly erasedIndex: number;
+  /** Whether free space waits to be scrubbed. */
+  readonly hasRemnants: boolean;
+}
+
+export interface MemberProtection extends StorageProtection {
+  readonly member: string;
+}
+
 /** `GET /cluster/warnings`. */
 export interface ClusterWarnings {
   readonly warnings: readonly Warning[];
   /** The members that did not report. */
   readonly unchecked: readonly string[];
+  /** Of the members that have reported, and have loaded their data. Missing before 0.8.0. */
+  readonly storage?: readonly MemberProtection[];
 }
 
 /** The members after a change. */
@@ -89,7 +105,12 @@ export interface NodeStatus {
   };
   readonly raft: { readonly role: string };
   readonly log: { readonly bytes: number };
-  readonly storage: { readonly usedBytes: number | null; readonly freeBytes: number | null; readonly isFull: boolean };
+  /** Its protection is missing before 0.8.0. */
+  readonly storage: Partial<StorageProtection> & {
+    readonly usedBytes: number | null;
+    readonly freeBytes: number | null;
+    readonly isFull: boolean;
+  };
   readonly events: readonly { readonly time: string; readonly text: string }[];
 }
 

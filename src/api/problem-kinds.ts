@@ -39,6 +39,7 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   CHANGE_IN_PROGRESS: { title: 'Membership change in progress', retryAfter: [1] },
   NOT_WANTED: { title: 'Node outside the configured cluster size', retryAfter: [5] },
   RESTORE_SUPERSEDED: { title: 'Restore superseded' },
+  RESTORE_IN_PROGRESS: { title: 'Restore in progress' },
   EXPIRY_REJECTED: { title: 'Request expiry rejected' },
   OUT_OF_RANGE: { title: 'Sum out of range' },
   NOT_AN_INTEGER: { title: 'Value is not an integer' },

@@ -16,6 +16,7 @@ import { ReadBarrier } from './gateway/read-barrier.js';
 import { LagMonitor } from './health/lag-monitor.js';
 import { ProbeService } from './health/probe.service.js';
 import { JwtVerifier } from './jwt/jwt-verifier.js';
+import { EraseService } from './kv/erase.service.js';
 import { HistoryMetadataTask } from './kv/history-metadata-task.js';
 import { KeyService } from './kv/key.service.js';
 import { BatchService } from './kv/batch.service.js';
@@ -44,6 +45,7 @@ const exported = [
   Authenticator,
   BackupService,
   ClientLimits,
+  EraseService,
   Expiries,
   Gateway,
   JwtVerifier,

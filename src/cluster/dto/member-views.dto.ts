@@ -24,7 +24,12 @@ export const memberStatusSchema = z.object({
 /** The warnings in a member's `GET /status`. A member that refuses this node's certificate for its validity still tells its time. */
 export const warningReportSchema = z.union([
   z.object({
-    node: z.object({ id: z.string() }),
+    node: z.object({ id: z.string(), instanceId: z.string().nullish() }),
+    storage: z.object({
+      encryptionKey: z.string().nullable().default(null),
+      erasedIndex: z.int().default(0),
+      hasRemnants: z.boolean().default(false),
+    }),
     time: z.iso.datetime(),
     warnings: z.array(z.object({ code: z.string(), member: z.string(), detail: z.string() })),
   }),

@@ -9,6 +9,17 @@ export const warningSchema = z
   })
   .meta({ id: 'Warning' });
 
+export const protectionFields = {
+  encryptionKey: z
+    .string()
+    .nullable()
+    .meta({ description: 'ID of the key of the data. Null if they are not encrypted.' }),
+  erasedIndex: z
+    .int()
+    .meta({ description: 'The `index` of the latest erase that has left the log and the snapshots.' }),
+  hasRemnants: z.boolean().meta({ description: 'Whether free space may still hold erased or unencrypted data.' }),
+};
+
 /** Response of `GET /cluster/warnings`. */
 export const clusterWarningsSchema = z
   .object({
@@ -16,5 +27,8 @@ export const clusterWarningsSchema = z
     unchecked: z
       .array(z.string())
       .meta({ description: 'IDs of the members that did not report in time, or run a version without warnings.' }),
+    storage: z
+      .array(z.object({ member: z.string(), ...protectionFields }).meta({ id: 'MemberStorage' }))
+      .meta({ description: 'Of the members that have reported, and have loaded their data.' }),
   })
   .meta({ id: 'ClusterWarnings' });

@@ -14,7 +14,11 @@ it.each([
   { others: [-yearMs], proposals: 0 },
 ])('a leader whose peers are ahead by $others ms proposes $proposals deletions', async ({ others, proposals }) => {
   const members = ['own', ...others.keys()].map((id) => ({ id, httpAddr: id }));
-  const raft = { leaderTime: {}, status: () => ({ nodeId: 'own', configuration: { members } }) } as never;
+  const raft = {
+    leaderTime: {},
+    protection: null,
+    status: () => ({ nodeId: 'own', configuration: { members } }),
+  } as never;
   const warningReport = (index: number) => {
     const aheadMs = others[index] ?? null;
     const report = aheadMs === null ? null : { time: new Date(Date.now() + aheadMs).toISOString(), warnings: [] };

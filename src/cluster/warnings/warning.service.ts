@@ -1,12 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { clockSkewMsMax } from '../../api/clock-skew.js';
-import type { ClusterWarnings, Warning } from '../../api/cluster.js';
+import type { ClusterWarnings, StorageProtection, Warning } from '../../api/cluster.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { nameResolver } from '../../dns/name-resolver.js';
 import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
 import { NodeTls } from '../../tls/node-tls.js';
 import { MemberClient } from '../client/member-client.js';
 import { clockWarnings } from './clock-warnings.js';
+import { encryptionWarnings } from './encryption-warnings.js';
 
 /** All that a frozen member costs. It allows for a TLS handshake between regions. */
 const reportTimeoutMs = 750;
@@ -16,6 +17,8 @@ interface Finding {
   readonly warnings: readonly Warning[];
   /** See `MemberClock`. Null if it did not report. */
   readonly aheadMs: number | null;
+  /** Missing until it has loaded its data. */
+  readonly storage?: StorageProtection | undefined;
 }
 
 /**
@@ -37,6 +40,7 @@ export class WarningService {
       ['ISSUER_KEYS_MISSING', this.verifier.issuers.map((issuer) => issuer.warning)],
       ['CERTIFICATE_INVALID', [this.tls.http?.warning, this.tls.peers?.warning]],
       ['DNS_DEGRADED', dnsProblems === '' ? [] : [`${dnsProblems}. Check the names and the name servers`]],
+      ['REMNANTS', this.raft.protection?.remnants ?? []],
     ];
     const member = this.raft.status().nodeId;
     return detailsByCode.flatMap(([code, details]) =>
@@ -44,12 +48,25 @@ export class WarningService {
     );
   }
 
-  async ofCluster(): Promise<ClusterWarnings> {
+  protection(): StorageProtection {
+    const { encryptionKey = null, erasedIndex = 0, hasRemnants = false } = this.raft.protection ?? {};
+    return { encryptionKey, erasedIndex, hasRemnants };
+  }
+
+  async ofCluster(): Promise<Required<ClusterWarnings>> {
     const findings = await this.survey(undefined);
     const clocks = findings.flatMap(({ member, aheadMs }) => (aheadMs === null ? [] : [{ member, aheadMs }]));
+    const storage = findings.flatMap((each) =>
+      each.storage === undefined ? [] : { member: each.member, ...each.storage },
+    );
     return {
-      warnings: [...clockWarnings(clocks), ...findings.flatMap(({ warnings }) => warnings)],
+      warnings: [
+        ...clockWarnings(clocks),
+        ...encryptionWarnings(storage),
+        ...findings.flatMap(({ warnings }) => warnings),
+      ],
       unchecked: findings.filter(({ aheadMs }) => aheadMs === null).map(({ member }) => member),
+      storage,
     };
   }
 
@@ -66,7 +83,8 @@ export class WarningService {
     const others = configuration.members.filter(({ id }) => id !== nodeId);
     const findings = await Promise.all(others.map((member) => this.ask(member, signal)));
     // This node comes after the requests, whose lookups may reveal a problem of DNS.
-    return [{ member: nodeId, warnings: this.ofNode(), aheadMs: 0 }, ...findings];
+    const storage = this.raft.protection === null ? undefined : this.protection();
+    return [{ member: nodeId, warnings: this.ofNode(), aheadMs: 0, storage }, ...findings];
   }
 
   private async ask(
@@ -82,8 +100,11 @@ export class WarningService {
       return { member, aheadMs: null, warnings: [{ code: 'CERTIFICATE_INVALID', member, detail }] };
     }
     // The address may have passed to another node.
-    return report === null || (report.node?.id ?? member) !== member
-      ? { member, aheadMs: null, warnings: [] }
-      : { member, aheadMs: Date.parse(report.time) - Date.now(), warnings: report.warnings };
+    if (report === null || (report.node?.id ?? member) !== member) {
+      return { member, aheadMs: null, warnings: [] };
+    }
+    // A node learns its instance from its data.
+    const storage = report.node?.instanceId ? report.storage : undefined;
+    return { member, aheadMs: Date.parse(report.time) - Date.now(), warnings: report.warnings, storage };
   }
 }

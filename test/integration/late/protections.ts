@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import type { RaftdbClient } from '../../../packages/client/src/index.js';
-import type { Lease, LeasePage, Lock } from '../../../src/api/answers.js';
+import type { History, Lease, LeasePage, Lock } from '../../../src/api/answers.js';
 import type { Cluster } from '../../../src/api/cluster.js';
 import type { AuthStatus, TokenInfo, TokenList } from '../../../src/api/tokens.js';
 import { MembersFile } from '../../../src/cluster/removal/members-file.js';
@@ -76,6 +76,14 @@ export const protections: Readonly<Record<string, Scenario | string>> = {
     reset: (client) => client.put('n', 0),
     send: (client) => client.increment('n'),
     hasEffect: async (client) => (await client.get('n')) !== 0,
+  },
+  'POST /erase/{path}': {
+    reset: async (client) => {
+      await client.put('k', 'earlier');
+      await client.put('k', 'reset');
+    },
+    send: (client) => client.erase('k'),
+    hasEffect: async (client) => (await client.request<History>('GET', '/key/k?history=true')).changes.length === 1,
   },
   'POST /key': keyWrite((client) => client.putMany({ k: 1 })),
   'DELETE /key': keyWrite((client) => client.deletePrefix('k')),

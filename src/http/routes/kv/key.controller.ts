@@ -21,7 +21,7 @@ import {
   freshnessOf,
   historyOptions,
   keyForm,
-  keyToRead,
+  keyInPathOrQuery,
   listOptions,
 } from '../shared/read-options.js';
 import type { HistoryOptions } from '../shared/read-options.js';
@@ -117,7 +117,7 @@ export class KeyController {
   @Get('*')
   @RoutePolicy({ access: 'token' })
   readKey(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const key = keyToRead(request.rest, request.query);
+    const key = keyInPathOrQuery(request.rest, request.query);
     const form = keyForm(request.query);
     const history = historyOptions(request.query);
     const conditions = Preconditions.ofRead(request.headers);

@@ -76,8 +76,8 @@ export function historyOptions(query: QueryParameters): HistoryOptions | null {
   return isWanted ? { before: query.revision('before'), limit } : null;
 }
 
-/** The key of a read. Browsers and proxies remove `.` and `..` from a path, so it can be a parameter instead. */
-export function keyToRead(path: string, query: QueryParameters): string {
+/** Browsers and proxies remove `.` and `..` from a path, so a key can be a parameter instead. */
+export function keyInPathOrQuery(path: string, query: QueryParameters): string {
   const parameter = query.text('key');
   if (parameter !== null && path !== '') {
     throw new Problem('INVALID_PARAMETER', 'Specify the key either in the path or as a parameter, not both.');

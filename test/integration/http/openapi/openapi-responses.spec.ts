@@ -115,6 +115,10 @@ test('transactions', async () => {
   await expectStatus(400, 'POST /batch', { body: {} });
 });
 
+test('an erase', async () => {
+  await ok('POST /erase/count');
+});
+
 test('increments', async () => {
   const increment = { op: 'increment', key: 'count', max: 3 };
   await ok('POST /increment/count?by=1&ttl=1h');

@@ -98,6 +98,7 @@ test('every route is in the document, and nothing else', () => {
     'POST /batch',
     'POST /cluster/leader',
     'POST /cluster/level',
+    'POST /erase/{path}',
     'POST /increment/{path}',
     'POST /join',
     'POST /key',
@@ -166,7 +167,7 @@ describe('every operation', () => {
 
   test('keeps the tag after which generated clients name its class', () => {
     const roots: Readonly<Record<string, readonly string[]>> = {
-      keys: ['key', 'increment', 'txn', 'batch', 'watch'],
+      keys: ['key', 'increment', 'erase', 'txn', 'batch', 'watch'],
       locks: ['lock'],
       leases: ['lease'],
       schemas: ['schema'],
