@@ -1,10 +1,10 @@
-import type { Holder, Restored } from '../../../src/api/answers.js';
+import type { Erased, Holder, Restored } from '../../../src/api/answers.js';
 import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/api/schemas.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { schedule } from './jobs/schedule.js';
 import type { JobWork, ScheduleOptions } from './jobs/schedule-options.js';
 import type { JsonFormat } from './json-format.js';
-import { queryOf } from './keys.js';
+import { pathOf, queryOf, survivesInPath } from './keys.js';
 import { BackgroundLoop } from './lifetime/background-loop.js';
 import type { BackgroundStatus } from './lifetime/background-loop.js';
 import { Lifecycle } from './lifetime/lifecycle.js';
@@ -46,6 +46,7 @@ import { UpdateTime } from './updating/update-time.js';
 import { UpdateQueues } from './updating/updates.js';
 import type { Updated, UpdateOptions, Updater } from './updating/updates.js';
 import { jsonOf } from './values/checked-json.js';
+import { explainErase } from './values/older-nodes.js';
 import { warnOfSecondArgument } from './warnings.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
@@ -296,6 +297,20 @@ export class RaftdbClient extends Reader {
       const time = new UpdateTime(scope, timeoutMs, isPatient);
       return this.updateQueues.run(name, { store: this, key, updater, ttl, lease, keepTtl, signal, time });
     });
+  }
+
+  /**
+   * Removes all earlier values of a key for good, and keeps the current one. The history of **all** keys then begins at
+   * the last change of this one. It needs admin permission and feature level 9.
+   *
+   * It resolves once the values cannot be read. The members clean their storage afterwards, which `raftctl erase` waits
+   * for. See `docs/guides/secrets.md#respond-to-a-leak`.
+   */
+  async erase(key: string, options: CallOptions = {}): Promise<Erased> {
+    checkOptions('erase', options, callNames);
+    const full = this.keyNames.full(key);
+    const path = survivesInPath(full) ? pathOf(full, 'erase') : `/erase/${queryOf({ key: full })}`;
+    return this.write<Erased>(options, { method: 'POST', path, targets: { keys: [full] } }, JSON).catch(explainErase);
   }
 
   /**

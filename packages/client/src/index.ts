@@ -53,6 +53,7 @@ export type { Condition, DeleteOptions, IncrementOptions, Lifetime, PutOptions }
 export type {
   Change,
   Deleted,
+  Erased,
   FolderPage,
   History,
   Holder,

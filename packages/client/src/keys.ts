@@ -19,7 +19,7 @@ const plainKey = /^[A-Za-z0-9_-]+(?:\/[A-Za-z0-9_-]+)*$/;
  * The path of a key under a route. Slashes stay readable where nobody on the way changes them: parts that are empty or dots are removed by browsers and
  * proxies.
  */
-export function pathOf(key: string, route: 'key' | 'increment' | 'lock' = 'key'): string {
+export function pathOf(key: string, route: 'key' | 'increment' | 'erase' | 'lock' = 'key'): string {
   requireText('A key', key);
   if (plainKey.test(key)) {
     return `/${route}/${key}`;

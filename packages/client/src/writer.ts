@@ -324,7 +324,7 @@ export class Writer {
     return answer;
   }
 
-  private write<Body>(
+  protected write<Body>(
     { signal, timeoutMs }: CallOptions,
     { method, path, body, headers, operation, targets }: Omit<Call, 'kind'>,
     format?: JsonFormat,

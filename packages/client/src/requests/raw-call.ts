@@ -12,7 +12,7 @@ export interface RetryOptions extends CallOptions {
 }
 
 /** Routes at which all nodes that have them apply a write with an idempotency key once. */
-const dataRoutes = ['key', 'increment', 'txn', 'lock', 'lease', 'schema'];
+const dataRoutes = ['key', 'increment', 'erase', 'txn', 'lock', 'lease', 'schema'];
 
 /** Routes at which only nodes from 0.3.0 on do. A second POST would create a second token at an older one. */
 const tokenRoutes = ['token', 'rights'];

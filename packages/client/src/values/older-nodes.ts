@@ -38,6 +38,12 @@ export function explainIncrement(cause: unknown): never {
   throw hasCode(cause, 'NOT_FOUND') || predatesIncrements(cause) ? upgradePending(message, cause) : cause;
 }
 
+/** Rethrows the error of an erase, as `UPGRADE_PENDING` if the node is too old for that. */
+export function explainErase(cause: unknown): never {
+  const message = 'Erasing needs raftdb 0.8.0 or later; nothing was changed. Upgrade all nodes.';
+  throw hasCode(cause, 'NOT_FOUND') ? upgradePending(message, cause) : cause;
+}
+
 function upgradePending(message: string, cause: RaftdbError): RaftdbError {
   return new RaftdbError(message, { code: 'UPGRADE_PENDING', status: cause.status, requestId: cause.requestId, cause });
 }

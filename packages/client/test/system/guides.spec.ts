@@ -212,7 +212,9 @@ it('the application of the README runs its job with the live settings', async ()
 it('secrets: a concealed password is rotated without being printed', async () => {
   const rotate = /^ +(.*raftctl config set .*)$/m.exec(readPage(pageOf('secrets')))?.[1] ?? '';
   await save('new-password', 'second\n');
-  expect(await shell([...commandsOf(pageOf('secrets')), rotate].join('\n'))).not.toMatch(/first|second/);
+  expect(await shell([...commandsOf(pageOf('secrets'), 'Concealed values'), rotate].join('\n'))).not.toMatch(
+    /first|second/,
+  );
   expect(await shell('raftctl get secrets/db')).toBe('{"password":"second"}\n');
 });
 

@@ -137,6 +137,13 @@ describe('a node of 0.7.0', () => {
     await expect(client.txn({ then: [{ op: 'add' } as never] })).rejects.toMatchObject({ code: 'INVALID_PARAMETER' });
   });
 
+  it('refuses an erase with UPGRADE_PENDING', async () => {
+    await expect(scriptedClient(respond).client.erase('a')).rejects.toMatchObject({
+      code: 'UPGRADE_PENDING',
+      mayHaveHappened: false,
+    });
+  });
+
   it('leaves the outcome of a batch unknown if a newer node may still apply it', async () => {
     let attempts = 0;
     const isFirstBatch = (request: Sent) => String(bodyOf(request)).includes('"increment"') && (attempts += 1) === 1;
