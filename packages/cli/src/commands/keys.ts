@@ -14,6 +14,7 @@ import { counted, shortened, write } from '../output/output.js';
 import { textOf } from '../output/values.js';
 import { listDeleted } from '../recovery/deleted-keys.js';
 import { addDeleteCommand } from './delete.js';
+import { addEraseCommand } from './erase.js';
 import { addIncrementCommand } from './increment.js';
 import { addPutCommand } from './put.js';
 
@@ -58,6 +59,7 @@ export function addKeyCommands(program: Command): void {
   addPutCommand(program);
   addIncrementCommand(program);
   addDeleteCommand(program);
+  addEraseCommand(program);
 
   addReading(
     program

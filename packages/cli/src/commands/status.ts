@@ -1,5 +1,12 @@
 import type { Command } from 'commander';
-import type { BootstrapReport, Cluster, NodeStatus, Recovery, Warning } from '../../../../src/api/cluster.js';
+import type {
+  BootstrapReport,
+  Cluster,
+  MemberProtection,
+  NodeStatus,
+  Recovery,
+  Warning,
+} from '../../../../src/api/cluster.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { clusterWarnings, warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
@@ -59,7 +66,8 @@ async function status(context: Context<StatusFlags>): Promise<void> {
 
 async function showCluster({ client, output, options }: Context<StatusFlags>, node: NodeStatus): Promise<void> {
   const [view, found] = await Promise.all([client.request<Cluster>('GET', '/cluster'), clusterWarnings(client, node)]);
-  const cluster = { ...view, ...found, tokensRequired: node.tokensRequired };
+  const { storage: memberStorage, ...findings } = found;
+  const cluster = { ...view, ...findings, memberStorage, tokensRequired: node.tokensRequired };
   const { storage } = node;
   const isWorking = cluster.leaderId !== null && cluster.alarms.length === 0 && !storage.isFull;
   // Who waits for one node wants to know about that.
@@ -88,7 +96,13 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
     const details =
       cluster.members.length === 0
         ? []
-        : [`revision ${cluster.revision}`, ...quotaLines(cluster), '', await membersTable(cluster.members)];
+        : [
+            `revision ${cluster.revision}`,
+            ...quotaLines(cluster),
+            ...keyLines(memberStorage),
+            '',
+            await membersTable(cluster.members),
+          ];
     return [...notes, ...details].join('\n');
   });
 }
@@ -131,6 +145,15 @@ function quotaLines({ quota }: Cluster): readonly string[] {
   return [`quota ${mebibytes(usedBytes)} of ${mebibytes(limitBytes)} used (${percent}%)${origin}`];
 }
 
+/** One line for each key, with the members that use it. */
+function keyLines(members: readonly MemberProtection[] = []): readonly string[] {
+  const ids = new Set(members.flatMap(({ encryptionKey }) => encryptionKey ?? []));
+  return [...ids].map((id) => {
+    const users = members.filter(({ encryptionKey }) => encryptionKey === id).map(({ member }) => member);
+    return `encrypted with key ${id} on ${users.sort().join(', ')}`;
+  });
+}
+
 function bootstrapText({ nodeId, expect, sees }: BootstrapReport): string {
   const seen = sees.map((each) => each.split(' ')[0]).join(', ');
   return expect === 0
@@ -147,6 +170,7 @@ async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> 
       ['NODE', 'VERSION', 'ROLE', 'UP', 'MEMORY', 'LOG', 'DISK USED', 'DISK FREE'],
       [[node.id, version, role, `${Math.round(uptimeSeconds / 60)} min`, ...sizes]],
     ),
+    storage.encryptionKey ? `encrypted with key ${storage.encryptionKey}` : null,
     storageFailure(node),
     ...(status.warnings ?? []).map(warningLine),
     '',

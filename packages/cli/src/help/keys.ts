@@ -52,6 +52,18 @@ Examples:
   raftctl del app/color app/size
   raftctl del --prefix shops/`;
 
+export const eraseHelp = `
+Before you erase:
+  Overwrite or delete the key first, because its current value stays. The history of all keys then
+  begins at that change. docs/guides/secrets.md says which copies an erase cannot reach.
+
+Exit code:
+  erase exits with 1 and names the members that have not finished within --wait. It also names those
+  that need a restart to scrub their free space, which does not affect the exit code.
+
+Example:
+  raftctl erase app/color --yes`;
+
 export const listHelp = `
 Output:
   On a terminal, --long shortens values to 80 characters. Pipes, -o json and get show them whole.

@@ -9,6 +9,9 @@ Warnings of a member:
   DNS_DEGRADED          Its lookups of a name are slow or fail (docs/operations/troubleshooting.md).
   ISSUER_KEYS_MISSING   It has no keys of a JWT issuer.
   CERTIFICATE_INVALID   Its certificate has expired or is not valid yet.
+  NOT_ENCRYPTED         Its data are not encrypted, but those of another member are.
+  REMNANTS              Its free space, or data that it set aside, may hold erased or unencrypted
+                        values (docs/guides/secrets.md).
 
   status lists the warnings of all members. Members that do not report in time, or run 0.6.0 or
   older, are listed as unchecked. If such an older node responds, no member is checked.
