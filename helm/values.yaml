@@ -150,6 +150,10 @@ postgres:
   # Key of the password in that secret. Empty: the URL contains it, or none is needed.
   passwordKey: ''
 
+encryption:
+  # Secret whose entry `keys` is the key file for encryption at rest (docs/guides/secrets.md). The chart generates no key.
+  existingSecret: ''
+
 resources:
   requests:
     # CPU request per node.

@@ -32,6 +32,7 @@
 {{- include "raftdb.checkTokens" . }}
 {{- include "raftdb.checkFeatures" . }}
 {{- include "raftdb.checkEncryption" . }}
+{{- include "raftdb.checkKeySecret" . }}
 {{- if eq (int .Values.ports.http) (int .Values.ports.raft) }}
 {{- fail (printf "ports.http and ports.raft are both %d: they must differ" (int .Values.ports.http)) }}
 {{- end }}

@@ -60,6 +60,9 @@ spec:
         {{- if include "raftdb.tokenSecret" . }}
         - --root-token-file=/etc/raftdb-tokens/root-token
         {{- end }}
+        {{- if include "raftdb.keySecret" . }}
+        - --encryption-key-file=/etc/raftdb-keys/keys
+        {{- end }}
         {{- range $name, $value := include "raftdb.settings" . | fromYaml }}
         - {{ printf "--%s=%s" $name (include "raftdb.plain" $value) | quote }}
         {{- end }}
@@ -111,6 +114,11 @@ spec:
           mountPath: /etc/raftdb-tokens
           readOnly: true
         {{- end }}
+        {{- if include "raftdb.keySecret" . }}
+        - name: encryption-keys
+          mountPath: /etc/raftdb-keys
+          readOnly: true
+        {{- end }}
         {{- if eq .Values.storage.kind "sqlite" }}
         - name: data
           mountPath: /var/lib/raftdb
@@ -153,6 +161,15 @@ spec:
         items:
           - key: {{ include "raftdb.rootKey" $ | quote }}
             path: root-token
+    {{- end }}
+    {{- with include "raftdb.keySecret" . }}
+    - name: encryption-keys
+      secret:
+        secretName: {{ quote . }}
+        defaultMode: 288
+        items:
+          - key: keys
+            path: keys
     {{- end }}
     {{- with $configFile.existingSecret }}
     - name: config-file

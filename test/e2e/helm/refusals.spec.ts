@@ -97,7 +97,7 @@ describeWithHelm('the chart takes', () => {
       'postgres-schema',
       'postgres-schema-preferred',
     ];
-    const tokens = ['root-token-file', 'join-token-file'];
+    const tokens = ['root-token-file', 'join-token-file', 'encryption-key-file'];
     const flags = settingTable.map(({ flag }) => flag?.slice(2)).filter((flag) => flag !== undefined);
     const tls = flags.filter((flag) => /^(peer-)?tls-/.test(flag));
     const own = new Set([...made.split(' '), ...others, ...tokens, ...tls]);
