@@ -12,6 +12,7 @@ const coverageSeedsMax = 150;
 const aims: Partial<Record<Situation, Partial<Run>>> = {
   readAtDeposedLeader: { workload: 'transfers', faults: ['splitNodes'] },
   viewInterrupted: { workload: 'failover', faults: ['freezeNode'] },
+  snapshotDuringErase: { workload: 'mixed', faults: ['erase', 'crashNode'] },
   staleTicketPublished: { faults: ['staleTicket'] },
   copyReportedError: { workload: 'single', faults: ['narrowToken'] },
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },

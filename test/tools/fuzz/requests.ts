@@ -76,6 +76,7 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
     'POST /increment/{path}',
     (inputs) => ({ name: inputs.key(), query: { timeout: 1, ...inputs.increment(), ...fence(inputs) } }),
   ],
+  [2, 'POST /erase/{path}', (inputs) => ({ name: inputs.key() })],
   [8, 'DELETE /key/{path}', (inputs) => ({ ...oneKey(inputs), query: fence(inputs) })],
   [4, 'DELETE /key', (inputs) => ({ query: { prefix: inputs.prefix(), ...fence(inputs) } })],
   [15, 'GET /key/{path}', readKey],

@@ -19,6 +19,7 @@ export const situations = [
   'snapshotInstalled',
   'installReplacesLog',
   'installInterrupted',
+  'purged',
   'membershipCommitted',
   'learnerPromoted',
   'leaderRemoved',

@@ -33,7 +33,10 @@ export class SimDisk {
   isDamaged = false;
 
   /** Where the stored log ends, also when it was reset or compacted and holds no entry. */
-  private endIndex: LogIndex = 0;
+  endIndex: LogIndex = 0;
+
+  /** Through which it is purged. */
+  erasedIndex: LogIndex = 0;
 
   constructor(
     readonly nodeId: NodeId,
@@ -89,6 +92,7 @@ export class SimDisk {
     if (first !== undefined) {
       const gap = (): string => `${this.nodeId} stores entry ${first.index} after ${this.endIndex}`;
       holds(first.index <= this.endIndex + 1, 'I8', gap);
+      holds(first.index > this.erasedIndex, 'I41', () => `${this.nodeId} stores the erased entry ${first.index} again`);
       this.endIndex = first.index + write.entries.length - 1;
       const kept = this.entries.filter((entry) => entry.index < first.index);
       this.entries = [...kept, ...write.entries];
@@ -101,6 +105,11 @@ export class SimDisk {
   }
 
   addSnapshot(metadata: SnapshotMetadata, chunks: readonly Uint8Array[]): void {
+    holds(
+      metadata.lastIncludedIndex >= this.erasedIndex,
+      'I41',
+      () => `${this.nodeId} stores a snapshot from before an erase`,
+    );
     const all = [...this.snapshots, { metadata, chunks }];
     all.sort((left, right) => left.metadata.lastIncludedIndex - right.metadata.lastIncludedIndex);
     this.snapshots = all.slice(-2);

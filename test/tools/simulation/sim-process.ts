@@ -11,6 +11,7 @@ import { checkBounds, checkWaiting } from './checkers/bounds.js';
 import { NodeWatch } from './checkers/node-watch.js';
 import { holds } from './checkers/violation.js';
 import { shuffled, uniform } from '../../support/draw.js';
+import { purge } from './erasures.js';
 import { OlderStateMachine } from './older-state-machine.js';
 import { SimClock } from './sim-clock.js';
 import type { SimDisk } from './sim-disk.js';
@@ -56,6 +57,7 @@ export class SimProcess {
   private isFlushScheduled = false;
   /** Effects until the process crashes; null: it does not. */
   private effectsLeft: number | null = null;
+  private purgedIndex: LogIndex = 0;
   private lastRole: Role = 'follower';
 
   readonly disk: SimDisk;
@@ -249,11 +251,20 @@ export class SimProcess {
       if (this.phase === 'running') {
         this.submit({ type: 'tick' });
         this.expire();
+        this.maybePurge();
       }
       if (this.phase !== 'gone') {
         this.scheduleTick();
       }
     });
+  }
+
+  private maybePurge(): void {
+    const index = this.loop.purgeIndex;
+    if (index > this.purgedIndex && this.phase === 'running') {
+      this.purgedIndex = index;
+      purge(this.world, { disk: this.disk, snapshots: this.snapshotQueue, log: this.log }, index);
+    }
   }
 
   private expire(): void {

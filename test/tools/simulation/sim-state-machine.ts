@@ -30,6 +30,10 @@ export class SimStateMachine extends StateMachine {
     return this.store.level;
   }
 
+  override get erasedIndex(): number {
+    return this.store.erasedIndex;
+  }
+
   override apply(command: AppliedCommand): unknown {
     const result = this.store.apply(command);
     this.lastIndex = command.index;

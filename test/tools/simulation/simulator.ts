@@ -7,6 +7,7 @@ import { RegisterHistory } from './checkers/register-history.js';
 import { Violation } from './checkers/violation.js';
 import { Client } from './client.js';
 import { Coverage } from './coverage.js';
+import { Erasures } from './erasures.js';
 import { Faults } from './faults.js';
 import { Leases } from './leases/leases.js';
 import { drawParameters } from './parameters.js';
@@ -131,6 +132,7 @@ class Run {
   private readonly upgrades: Upgrades;
   private readonly watches: Watches;
   private readonly leases: Leases;
+  private readonly erasures: Erasures;
   private readonly history = new RegisterHistory();
   private readonly clients: Client[] = [];
   private readonly witnesses: Witness[] = [];
@@ -144,6 +146,7 @@ class Run {
     this.upgrades = new Upgrades(world, cluster, this.administrator);
     this.watches = new Watches(world, cluster);
     this.leases = new Leases(world, cluster);
+    this.erasures = new Erasures(world, cluster);
     this.faults = new Faults(world, cluster, {
       mayDamage: () => this.administrator.isIdle,
       onDeposed: (host) => {
@@ -168,6 +171,7 @@ class Run {
     this.upgrades.start();
     this.watches.start();
     this.leases.start();
+    this.erasures.start();
     for (const client of this.clients) {
       client.run();
     }
@@ -182,12 +186,14 @@ class Run {
     this.upgrades.heal();
     this.watches.heal();
     this.leases.heal();
+    this.erasures.heal();
     this.faults.heal();
     const { cluster, administrator } = this;
     const prober = this.client('probe', { nodes: () => cluster.runningMembers, attemptsMax: 200 });
     new RecoveryPhase(this.world, { cluster, administrator, prober }).run();
     this.leases.check();
     this.watches.check();
+    this.erasures.check();
     this.history.check(this.world.watch.clients.writes);
   }
 

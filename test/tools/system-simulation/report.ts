@@ -38,6 +38,7 @@ export type Check =
   | 'write-order'
   | 'update'
   | 'counter'
+  | 'erasure'
   | 'renewal'
   | 'registration'
   | 'discovery'

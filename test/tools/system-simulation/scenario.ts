@@ -1,4 +1,5 @@
 import { awaitOperator, requireReadyNodes } from './checks/convergence-check.js';
+import { requireFinishedErases } from './checks/erasure-check.js';
 import { boundsMs } from './checks/progress-check.js';
 import { delayMsMax } from './faults/request-faults.js';
 import type { Schedule } from './faults/schedule.js';
@@ -64,6 +65,7 @@ async function checkFinalState(world: World): Promise<void> {
     check();
   }
   requireLiveInstances(world);
+  requireFinishedErases(world);
   if (locks.hasHolder(electionLock)) {
     report.count('leaderFound');
   } else {

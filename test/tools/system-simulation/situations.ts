@@ -11,6 +11,8 @@ const situations = [
   'faultOverTenMinutes',
   'balancedToDeadNode',
   'snapshotInstalled',
+  'snapshotDuringErase',
+  'eraseFinished',
   'deadMemberRemoved',
   'dataSetAside',
   'staleTicketPublished',

@@ -110,6 +110,11 @@ export class ReferenceState {
       known: key === undefined ? undefined : this.model.remembered.get(key),
       size: this.model.remembered.size,
     };
+    if (envelope.command.kind === 'erase') {
+      // Its key is never written.
+      this.store.apply(entry);
+      return;
+    }
     const affected = this.affectedKeys(envelope);
     const result = this.judge(entry, envelope, leadersMs);
     const { kind } = envelope.command;
@@ -195,6 +200,7 @@ export class ReferenceState {
         );
       case 'batch':
         return command.writes.flatMap((write) => this.affectedKeys({ ...write, idempotency: null }));
+      case 'erase':
       case 'restore':
       case 'level':
       case 'history':

@@ -22,7 +22,7 @@ export class Disk extends InMemoryDisk {
   mount(): Stores {
     const { log, snapshots } = this.start();
     return {
-      log: this.withLateCompletion(log, ['write', 'setClusterId', 'compact']),
+      log: this.withLateCompletion(log, ['write', 'setClusterId', 'compact', 'purge']),
       snapshots: this.withLateCompletion(snapshots, ['write', 'commit']),
     };
   }

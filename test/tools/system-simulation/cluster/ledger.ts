@@ -1,6 +1,7 @@
 import type { Applier } from '../../../../src/consensus/contract/applier.js';
 import { isLaterEpoch } from '../../../../src/lib/cluster-epoch.js';
 import type { Entry } from '../../../../src/raft/index.js';
+import { requireNothingErased } from '../checks/erasure-check.js';
 import type { ServerModule } from '../product/load.js';
 import type { World } from '../world.js';
 import { Epoch } from './epoch.js';
@@ -41,7 +42,11 @@ export class Ledger {
     }
     if (entries.length === 0) {
       report.count('snapshotInstalled');
+      if (epoch.store.erasedIndex > machine.disk.erasedIndex) {
+        report.count('snapshotDuringErase');
+      }
     }
+    requireNothingErased(this.world, machine);
     if (digest.checksum !== epoch.commits[lastApplied - 1]?.checksum) {
       report.violate('replicas', `the state of ${machine.id} differs after entry ${lastApplied}`);
     }

@@ -198,4 +198,19 @@ export const serverDefects: readonly Defect[] = [
     workload: 'single',
     faults: ['lateToken'],
   },
+  {
+    name: 'unpurged-snapshot',
+    bug: 'a node that learns of an erase from a snapshot keeps its earlier snapshots',
+    edits: [
+      {
+        file: 'src/consensus/snapshots/snapshotter.ts',
+        before: 'this.purgePoint.update(this.parts.stateMachine.erasedIndex, this.isTaking);',
+        after:
+          'if (this.core.state.log.firstIndex <= this.parts.stateMachine.erasedIndex || this.purgePoint.next !== null) this.purgePoint.update(this.parts.stateMachine.erasedIndex, this.isTaking);',
+      },
+    ],
+    check: 'erasure',
+    workload: 'mixed',
+    faults: ['erase', 'crashNode'],
+  },
 ];

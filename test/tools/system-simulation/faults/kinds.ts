@@ -20,6 +20,7 @@ export const programFaultKinds = [
   'loseStore',
   'deployment',
   'refuseRecords',
+  'erase',
 ] as const;
 
 export const nodeFaultKinds = [

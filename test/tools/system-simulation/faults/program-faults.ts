@@ -104,6 +104,7 @@ export class ProgramFaults {
       rebuild: () => this.maybeLoseResponses(program, dice).then(maintenance.rebuild.bind(maintenance, dice)),
       lateToken: administrator.renewTokenLate.bind(administrator, dice.pick(rotatedTokenNames), shortMs),
       slowResponses: () => this.slowDown(program, dice),
+      erase: administrator.erase.bind(administrator),
       editInstance: administrator.editInstance.bind(administrator),
       loseStore: () => this.loseStore(dice),
       deployment: () => (dice.chance(0.5) ? this.replaceInTurn(dice) : this.replaceAll(durations.draw(dice))),

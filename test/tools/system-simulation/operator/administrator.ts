@@ -124,6 +124,15 @@ export class Administrator {
     });
   }
 
+  /** Erases a key that programs use, which cuts the history under their watches and reads. */
+  erase(): void {
+    void this.agenda.add('erase', async () => {
+      const { epoch, operator } = this.world;
+      const key = this.dice.pick(['data/unused', ...epoch.itemsAt('data/').keys()]);
+      await operator.attempt((client) => client.erase(key));
+    });
+  }
+
   saveBackup(): void {
     void this.agenda.add('backup', async () => {
       await this.deleteBallast();
