@@ -6,10 +6,12 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Cluster } from '../../../src/api/cluster.js';
 import { at } from '../../../src/lib/assert.js';
-import { blocksOf, commandsOf } from '../../support/documented-commands.js';
+import { blocksOf, commandsOf, stepsOf } from '../../support/documented-commands.js';
+import type { Step } from '../../support/documented-commands.js';
 import { until } from '../../support/eventually.js';
 import { describeIf, hasProgram } from '../../support/optional.js';
 import { startSeaweed, weed } from '../../support/seaweed.js';
+import { folderShows } from '../../support/storage/damage-fixture.js';
 import { hosts, Machines, operation } from './machines.js';
 
 /** Writes until its input ends, and then prints how many writes were acknowledged. A failed write ends it with an error. */
@@ -78,6 +80,33 @@ describeIf(hasProgram('age') && hasProgram('curl'))('the procedures for machines
     expect(Number(await count)).toBeGreaterThan(20);
     expect(Number(await machines.run('raftctl ls reports/load/ | wc -l'))).toBe(Number(await count));
   });
+
+  // The procedures below then run on encrypted data.
+  it('encrypt the data, rotate the key, decrypt, and respond to a leak', async () => {
+    const secrets = (heading: string) => stepsOf('docs/guides/secrets.md', heading);
+    const restart = operation('machines', 'Change a setting').slice(0, 1);
+    const shows = (text: string) =>
+      hosts.map((host) => folderShows(join(machines.folder, host, 'var/lib/raftdb'), text));
+    const [encrypt, [addKey, removeKey]] = [secrets('Encrypt the data').slice(0, 1), secrets('Rotate the key')];
+    const isEncrypted = async (): Promise<void> => {
+      const id = await machines.run('printf %s "$(head -n 1 data-keys)" | sha256sum | cut -c 1-16');
+      expect(await machines.run('raftctl status')).toContain(`encrypted with key ${id} on ${hosts.join(', ')}`);
+      expect([await read('host-02'), shows('reports/hello')]).toEqual(['world', [false, false, false]]);
+    };
+
+    for (const steps of [encrypt, [addKey], [removeKey]]) {
+      await machines.follow([...(steps as Step[]), ...restart]);
+      await isEncrypted();
+    }
+    await machines.follow([...secrets('Decrypt the data'), ...restart]);
+    await machines.run('raftctl put reports/config LEAKED');
+    expect(shows('LEAKED')).toContain(true);
+    await machines.follow(secrets('Respond to a leak'));
+    expect(shows('LEAKED')).toEqual([false, false, false]);
+    await machines.run('sed -i 1d data-keys');
+    await machines.follow(restart);
+    await isEncrypted();
+  }, 300_000);
 
   it('bind a token to the JWTs of the issuer that was added', async () => {
     await machines.follow(operation('jwts', 'Add an issuer'));
