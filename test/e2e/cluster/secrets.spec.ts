@@ -54,7 +54,10 @@ it('raftctl erase asks, names an absent member, and succeeds once the value has 
   });
   expect(cluster.nodes.map(({ dataDir }) => folderShows(dataDir, 'LEAKED'))).toEqual([false, false, false]);
   await until(() => /"action":"erase".*"db"/.test(readFileSync(`${leader.dataDir}.audit`, 'utf8')));
-  expect((await raftctl('erase bd --yes')).errors).toContain('Check its spelling');
+  expect(await raftctl('erase bd --yes')).toMatchObject({
+    code: 0,
+    errors: expect.stringContaining('Check its spelling'),
+  });
 });
 
 it('a member encrypts its data, the status names the others, and a wrong key stops it with code 2', async () => {

@@ -72,7 +72,16 @@ describeWithHelm('with tokens', () => {
     const api = JSON.parse(readFileSync('test/support/http/openapi.json', 'utf8')) as { readonly paths: object };
     const isOut = (path: string): boolean => prefixes.some((prefix) => `${path}/`.startsWith(`${prefix}/`));
     const inside = Object.keys(api.paths).filter((path) => !isOut(path));
-    const administration = ['/backup', '/restore', '/join', '/schema', '/status', '/token', '/token/{id}'];
+    const administration = [
+      '/backup',
+      '/restore',
+      '/erase/{path}',
+      '/join',
+      '/schema',
+      '/status',
+      '/token',
+      '/token/{id}',
+    ];
     const others = ['/session', '/livez', '/readyz', '/metrics'];
     expect(inside.filter((path) => !/^\/(cluster|rights)(\/|$)/.test(path)).sort()).toEqual(
       [...administration, ...others].sort(),

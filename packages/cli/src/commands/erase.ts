@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Cluster, ClusterWarnings, Warning } from '../../../../src/api/cluster.js';
 import { durationMs } from '../../../client/src/duration.js';
+import { hasCode } from '../../../client/src/errors.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
@@ -37,12 +38,12 @@ export function addEraseCommand(program: Command): void {
 async function erase({ client, output, options }: Context<EraseFlags>, key = ''): Promise<void> {
   const waitMs = durationMs('--wait', options.wait);
   const name = inLine(JSON.stringify(key));
-  const { value: latest } = await client.history(key, { pageSize: 1, level: 'consistent' }).next();
-  if (latest === undefined) {
+  const revision = await lastChangeOf(client, key);
+  if (revision === undefined) {
     output.note(`${name} has no change in the history. Check its spelling.`);
   }
   if (options.yes !== true) {
-    const others = latest === undefined ? '' : `, and the history of all keys before revision ${latest.revision}`;
+    const others = revision === undefined ? '' : `, and the history of all keys before revision ${revision}`;
     await confirm(
       `This removes all earlier values of ${name}${others}. Its current value stays. Backups keep the values.`,
     );
@@ -64,6 +65,18 @@ async function erase({ client, output, options }: Context<EraseFlags>, key = '')
       `Not finished on ${inLine(progress.unfinished.join(', '))}. A member finishes by itself once it runs and has caught up. ` +
         '`raftctl status` shows what keeps it, and another erase waits again.',
     );
+  }
+}
+
+/** Undefined if the history has none. The storage may still hold the values of such a key. */
+async function lastChangeOf(client: RaftdbClient, key: string): Promise<number | undefined> {
+  try {
+    return (await client.history(key, { pageSize: 1, level: 'consistent' }).next()).value?.revision;
+  } catch (error) {
+    if (hasCode(error, 'KEY_NOT_FOUND')) {
+      return undefined;
+    }
+    throw error;
   }
 }
 
