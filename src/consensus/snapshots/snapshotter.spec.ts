@@ -1,14 +1,16 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { SimStateMachine } from '../../../test/tools/simulation/sim-state-machine.js';
 import { leadingNode } from '../../../test/support/consensus/leading-node.js';
-import { durableState, electionTicks, members } from '../../../test/support/raft/raft-builders.js';
+import { configurationEntry, durableState, electionTicks, members } from '../../../test/support/raft/raft-builders.js';
 import type { TestNode } from '../../../test/support/raft/raft-node.js';
+import type { DurableState } from '../../raft/index.js';
 import { encodeCommand, idempotencyLimits } from '../../state-machine/index.js';
 import { Applier } from '../contract/applier.js';
 import type { LoopEffects, SnapshotPlan } from '../contract/loop-effects.js';
 import { PendingProposals } from '../callers/pending-proposals.js';
 import { PendingReads } from '../callers/pending-reads.js';
 import { Snapshotter } from './snapshotter.js';
+import type { SnapshotLimits } from './snapshotter.js';
 
 let node: TestNode;
 let applier: Applier;
@@ -20,8 +22,12 @@ let begun: number[];
 let compacted: number[];
 
 beforeEach(() => {
+  setUp(durableState({ configuration: members('a') }));
+});
+
+function setUp(durable: DurableState, changes: Partial<SnapshotLimits> = {}): void {
   const config = { mayUseReserve: () => true };
-  node = leadingNode({ config, durable: durableState({ configuration: members('a') }) });
+  node = leadingNode({ config, durable });
   begun = [];
   compacted = [];
   stateMachine = new SimStateMachine(idempotencyLimits, 1000);
@@ -35,8 +41,8 @@ beforeEach(() => {
     compactLog: (index: number) => compacted.push(index),
   } as unknown as LoopEffects;
   const limits = { entries: 10, bytes: 1000, statePart: 1 / 8, historyPart: 1, keepEntries: 4, logBytesMax: 100_000 };
-  snapshotter = new Snapshotter(node.core, applier, { stateMachine, effects, limits });
-});
+  snapshotter = new Snapshotter(node.core, applier, { stateMachine, effects, limits: { ...limits, ...changes } });
+}
 
 /** Applies entries up to `index`, which are no commands of the store. */
 function applyUpTo(index: number, text = ''): void {
@@ -86,6 +92,16 @@ describe('a snapshot', () => {
     expect([pass(0), pass(0)]).toEqual([[10], []]);
     finish();
     expect(compacted).toEqual([6]);
+  });
+
+  it('is due once if one must name the node', () => {
+    const entries = [configurationEntry(1, 1, members('a'))];
+    setUp(durableState({ configuration: members('b'), entries }), { namesNode: true });
+    applyUpTo(3);
+    expect(pass(0)).toEqual([3]);
+    finish();
+    applyUpTo(4);
+    expect(pass(0)).toEqual([]);
   });
 
   it('is due by bytes', () => {
