@@ -4,6 +4,7 @@ import type { Command } from './bench/command.js';
 import { compare } from './bench/compare.js';
 import { cost } from './bench/cost.js';
 import { counters } from './bench/counters.js';
+import { erase } from './bench/erase.js';
 import { failover } from './bench/failover.js';
 import { fairness } from './bench/fairness.js';
 import { jwt } from './bench/jwt.js';
@@ -30,6 +31,7 @@ Flags are shown with their defaults.
              --postgres gives the nodes of each build a Postgres server, whose processor time is not counted
   cost       CPU time and allocations per call, beside the builds in --from FOLDER,FOLDER; shows about 3 %; needs Linux and taskset
              --only puts1,gets1,puts64,gets256 (also puts256,locks1) --seconds 20 --warm-up 20 (both per workload); --node PROGRAM
+             --encrypted gives this build a key
   lone       one call at a time, with the CPU time of each main thread: cold and warm writes beside a minimal replicated store (the floor),
              locks and watches beside npm etcd3, and idle nodes; --from FOLDER,FOLDER adds builds
              --only writes,lock,watch,idle --warm-after 10000 --calls 1000 --seconds 10
@@ -37,7 +39,7 @@ Flags are shown with their defaults.
              --keys 1000000 --minutes 2
   limits     three nodes under a memory cap (cgroups), filled until they refuse and then operated; exits 1 after a kill or a loss
              --only memory --memory-mib 1024 --value-bytes 100,10240,1000000 --slow-clients 400
-             --steps overwrite,backup,restart,replace,slow,verify,delete; --no-cgroups judges by peak RSS instead
+             --steps overwrite,backup,restart,encrypt,rotate,replace,slow,verify,delete; --no-cgroups judges by peak RSS instead
              peak memory and the longest small PUT beside bulk requests to a full store
              --only bulk --memory-mib 1024 --shapes values,small-keys,tiny-keys,shuffled-keys,transactions,listings --connections 16
              the longest stall by one request, and PUT beside lock waiters, at these sizes and ten times them
@@ -56,6 +58,8 @@ Flags are shown with their defaults.
              --pause-ms 250 is the mean pause of a client between its calls
   counters   increment beside update, while separate clients contend for one key
              --clients 16 --rounds 5 --seconds 3
+  erase      what writers notice of an erase in the largest store that running nodes scrub; exits 1 after an election or a failed write
+             --data-mib 62 --writers 16 --rounds 5; --postgres; --encrypted
   config     what it costs an application with a LiveConfig when all keys of its folder are rewritten; --from FOLDER takes that build's client
              --keys 1000,10000 --only burst,copy,invalid,trickle --seconds-max 60
   console    PUT under full load while Chromium shows the web console, beside an empty tab
@@ -79,6 +83,7 @@ const commands: Readonly<Record<string, Command>> = {
   failover,
   slow,
   counters,
+  erase,
   config: liveConfig,
   console: webConsole,
   jwt,

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { PostgresServer } from '../../test/support/postgres/postgres-server.js';
+import type { PostgresServer } from '../../test/support/postgres/postgres-server.js';
 import { builtClientUrl } from './built-client.js';
 import { command, readNames, UsageError } from './command.js';
 import { buildsIn, programIn } from './compare/builds.js';
@@ -18,6 +18,7 @@ import { KEYS } from './load/workloads.js';
 import { hasWrk } from './load/wrk.js';
 import { startBare } from './systems/bare.js';
 import { startEtcd } from './systems/etcd.js';
+import { startPostgres } from './systems/postgres.js';
 import { RaftdbCluster } from './systems/raftdb.js';
 import type { System } from './systems/system.js';
 
@@ -89,13 +90,6 @@ export const compare = command(defaults, async (flags) => {
     await Promise.all(servers.map((server) => server.stop()));
   }
 });
-
-/** Adds a server to `servers`. @returns The variables of the nodes that use it. */
-async function startPostgres(servers: PostgresServer[]): Promise<Record<string, string>> {
-  const server = await PostgresServer.start({ settings: [] });
-  servers.push(server);
-  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
-}
 
 async function etcdContenders(node: string): Promise<Contender[]> {
   const system = await startEtcd();

@@ -10,6 +10,7 @@ import { costTable, samplesOf } from './cost/table.js';
 import type { Cost } from './cost/table.js';
 import { atMost } from './figures.js';
 import type { Goal, Table } from './figures.js';
+import { newKeyFile } from './key-file.js';
 import { textOf } from './processes.js';
 import { withSubjects } from './subjects.js';
 import type { Subject } from './subjects.js';
@@ -28,10 +29,17 @@ const blocks = {
 
 type Workload = keyof typeof blocks;
 
-const COST_RATIO_MAX = 1.03;
+const COST_RATIOS_MAX = { plain: 1.03, encrypted: 1.12 };
 const ALLOCATION_BLOCKS = 20;
 
-const defaults = { from: '', only: 'puts1,gets1,puts64,gets256', seconds: 20, 'warm-up': 20, node: process.execPath };
+const defaults = {
+  from: '',
+  only: 'puts1,gets1,puts64,gets256',
+  seconds: 20,
+  'warm-up': 20,
+  node: process.execPath,
+  encrypted: false,
+};
 
 /** What a call costs in this build and in others. They share one core and take turns at equal work, so that all meet the same noise. */
 export const cost = command(defaults, (flags) => {
@@ -47,7 +55,8 @@ export const cost = command(defaults, (flags) => {
   process.env.TMPDIR = '/dev/shm';
   const allocations = new Allocations();
   const shape = { env: allocations.env, node: flags.node, flags: ['--election-timeout-ms', '3000'] };
-  return withSubjects({ from: flags.from, beside: [], ...shape }, async (subjects) => {
+  const ownEnv = flags.encrypted ? newKeyFile() : {};
+  return withSubjects({ from: flags.from, beside: [], ownEnv, ...shape }, async (subjects) => {
     await warmUp(subjects, workloads, flags['warm-up']);
     for (const pid of [process.pid, ...subjects.flatMap(({ pids, system }) => [pids.client, ...system.pids])]) {
       execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', core, String(pid)]);
@@ -57,7 +66,7 @@ export const cost = command(defaults, (flags) => {
       console.log(`${workload} ...`);
       costs.set(workload, await measure(subjects, blocks[workload], flags.seconds, allocations));
     }
-    return findingsOf(costs);
+    return findingsOf(costs, COST_RATIOS_MAX[flags.encrypted ? 'encrypted' : 'plain']);
   });
 });
 
@@ -100,7 +109,7 @@ function repeated(block: Series, times: number): Series {
   return { ...block, calls: times * block.calls };
 }
 
-function findingsOf(costs: ReadonlyMap<Workload, readonly Cost[]>): Findings {
+function findingsOf(costs: ReadonlyMap<Workload, readonly Cost[]>, ratioMax: number): Findings {
   const tables: Record<string, Table> = {};
   const goals: Goal[] = [];
   for (const [workload, [ours, ...others]] of costs) {
@@ -108,7 +117,7 @@ function findingsOf(costs: ReadonlyMap<Workload, readonly Cost[]>): Findings {
     for (const theirs of others) {
       const { ratio } = pairedRatio(samplesOf(ours, 'total'), samplesOf(theirs, 'total'));
       tables[`${workload} beside ${theirs.name}, per call`] = costTable(ours, theirs);
-      goals.push(atMost(COST_RATIO_MAX, `${workload}: CPU time of ${theirs.name}`, ratio));
+      goals.push(atMost(ratioMax, `${workload}: CPU time of ${theirs.name}`, ratio));
     }
   }
   return { tables, goals };

@@ -23,6 +23,8 @@ interface Selection {
   readonly beside: readonly (keyof typeof references)[];
   /** For the clients, and the nodes of the builds. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Only for the nodes of this build. */
+  readonly ownEnv?: Readonly<Record<string, string>>;
   /** The Node.js that runs them. */
   readonly node?: string;
   /** For the nodes of the builds. */
@@ -42,15 +44,16 @@ const references = {
 
 /** Starts the subjects, and stops them when the work is done. This build is the first in the list. */
 export async function withSubjects<Result>(
-  { from, beside, env, node, flags }: Selection,
+  { from, beside, env, ownEnv, node, flags }: Selection,
   work: (subjects: readonly Subject[]) => Promise<Result>,
 ): Promise<Result> {
   const launchers = node === undefined ? [] : [[node], [node], [node]];
   const plans = new Map<string, Plan>();
   for (const [name, folder] of buildsIn(from)) {
+    const nodeEnv = { ...env, ...(plans.size === 0 ? ownEnv : {}) };
     plans.set(name, {
       client: builtClientUrl(folder),
-      start: () => RaftdbCluster.start({ program: programIn(folder), env, flags, launchers }),
+      start: () => RaftdbCluster.start({ program: programIn(folder), env: nodeEnv, flags, launchers }),
     });
   }
   beside.forEach((name) => plans.set(name, references[name]));

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BackupReader } from '../../../src/backup/backup-reader.js';
+import { newKeyFile } from '../key-file.js';
 import { keyOf } from '../load/workloads.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';
 import { PREFIX } from './known-data.js';
@@ -28,7 +29,7 @@ export interface Scene {
 }
 
 /** What is done to a full store, in this order. Each step throws if the cluster fails it. */
-export const steps = { overwrite, backup, restart, replace, slow, verify, delete: deleteAll };
+export const steps = { overwrite, backup, restart, encrypt, rotate, replace, slow, verify, delete: deleteAll };
 
 export const stepNames = Object.keys(steps) as (keyof typeof steps)[];
 
@@ -92,6 +93,18 @@ async function backup({ client, data }: Scene): Promise<void> {
 async function restart({ cluster }: Scene): Promise<void> {
   for (const { plan } of cluster.nodes) {
     await cluster.restart(plan.id);
+  }
+}
+
+async function encrypt(scene: Scene): Promise<void> {
+  await rotate(scene);
+  await overwrite(scene);
+}
+
+/** Each node converts its data to a new key while it starts. */
+async function rotate({ cluster }: Scene): Promise<void> {
+  for (const { plan } of cluster.nodes) {
+    await cluster.restart(plan.id, { env: { ...plan.env, ...newKeyFile(plan.env) } });
   }
 }
 
