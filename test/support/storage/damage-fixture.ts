@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DataSource } from 'typeorm';
 import { sqliteFile } from '../../../src/storage/sqlite/connect-sqlite.js';
+import type { StorageOptions } from '../../../src/storage/storage.config.js';
 import { PostgresFixture } from './postgres-fixture.js';
 import { SqliteFixture } from './store-fixture.js';
 import type { StoreFixture } from './store-fixture.js';
@@ -10,6 +11,7 @@ export type DatabaseName = 'log' | 'snapshot';
 
 /** Stored data that somebody changes while no process uses them. */
 export interface DamageFixture extends StoreFixture {
+  readonly options: StorageOptions;
   readonly warnings: readonly string[];
 
   /** Runs statements; MIGRATIONS in them stands for the table of the migrations that were run. */
@@ -29,6 +31,10 @@ export interface DamageFixture extends StoreFixture {
 }
 
 export class SqliteDamageFixture extends SqliteFixture implements DamageFixture {
+  get options(): StorageOptions {
+    return { kind: 'sqlite', dataDir: this.dataDir };
+  }
+
   path(file: string): string {
     return join(this.dataDir, file);
   }
@@ -43,7 +49,8 @@ export class SqliteDamageFixture extends SqliteFixture implements DamageFixture 
   }
 
   flipped(column: string): string {
-    return `CAST(substr(${column}, 1, length(${column}) - 1) || x'ff' AS BLOB)`;
+    const other = `iif(substr(${column}, -1) = x'ff', x'fe', x'ff')`;
+    return `CAST(substr(${column}, 1, length(${column}) - 1) || ${other} AS BLOB)`;
   }
 
   literal(bytes: Uint8Array): string {

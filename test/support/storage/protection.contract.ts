@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { setAside } from '../../../src/storage/set-aside.js';
 import type { DamageFixture } from './damage-fixture.js';
 import { append, entries, hardState, metadata, places, takeSnapshot } from './samples.js';
 import { eraseIndex, fill, idOf, keyA, keyB, started, verified } from './secret-data.js';
@@ -135,6 +136,35 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       expect([log.protection, again.log.protection]).toMatchObject(
         Array(2).fill({ erasedIndex: eraseIndex, hasRemnants: false }),
       );
+    });
+
+    it('leaves the scrub of a large table to the next start', async () => {
+      const { log, snapshots } = await startAndFill();
+      await takeSnapshot(snapshots, 9, { chunks: Array.from({ length: 65 }, () => new Uint8Array(2 ** 20)) });
+
+      await log.purge(eraseIndex);
+      expect(log.protection).toMatchObject({
+        erasedIndex: eraseIndex,
+        hasRemnants: true,
+        remnants: [expect.stringMatching(/its snapshots .* too large .* Restart the node$/)],
+      });
+      await log.close();
+      expect((await started(fixture.start())).log.protection).toMatchObject({ hasRemnants: false, remnants: [] });
+      expect(await fixture.shows('CANARY-OLD')).toBe(false);
+    });
+
+    it('names the data that it has set aside, once it has erased or encrypted', async () => {
+      await store();
+      const place = await setAside(fixture.options, 'former');
+      const { log } = await startAndFill();
+      const remnants = [expect.stringContaining(place)];
+
+      expect(log.protection?.remnants).toEqual([]);
+      await log.purge(eraseIndex);
+      expect(log.protection).toMatchObject({ hasRemnants: false, remnants });
+      await log.close();
+      await setAside(fixture.options, 'later');
+      expect((await started(fixture.start([keyA]))).log.protection).toMatchObject({ erasedIndex: 0, remnants });
     });
 
     it('leaves a purge unfinished while a snapshot is being received, and finishes it afterwards', async () => {
