@@ -1,4 +1,5 @@
 import { beforeEach, expect, it } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { unprotected } from '../ports/log-store.port.js';
 import type { Protection } from '../ports/log-store.port.js';
 import { StoragePurger } from './storage-purger.js';
@@ -10,6 +11,7 @@ let replica: { node: { loop: { purgeIndex: number } } | null };
 let purger: StoragePurger;
 
 beforeEach(() => {
+  Logger.overrideLogger(false);
   nowMs = 0;
   purgedAtMs = [];
   replica = { node: { loop: { purgeIndex: 7 } } };
@@ -40,6 +42,16 @@ it('purges once for each erase', async () => {
   replica.node = { loop: { purgeIndex: 9 } };
   await runFor(100);
   expect(purgedAtMs).toEqual([0, 100_000]);
+});
+
+it('repeats a purge until it leaves no remnants', async () => {
+  purge = (erasedIndex) => ({
+    ...unprotected,
+    erasedIndex,
+    remnants: purgedAtMs.length < 3 ? ['a table is busy'] : [],
+  });
+  await runFor(120);
+  expect(purgedAtMs).toHaveLength(3);
 });
 
 it('repeats a purge that meets an outage, with growing pauses', async () => {
