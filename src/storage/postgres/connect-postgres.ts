@@ -4,6 +4,7 @@ import type { DataSourceOptions } from 'typeorm';
 import { bytes } from '../entities/bytes.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { migrate } from '../sql/migrate.js';
+import { logData, snapshotData } from '../sql/sql-session.js';
 import { weakServer } from './durability-check.js';
 import type { DurabilityCheck } from './durability-check.js';
 import { openDataSource } from './open-data-source.js';
@@ -16,6 +17,7 @@ import { PostgresSession } from './postgres-session.js';
 import { requireSessions } from './require-sessions.js';
 import { takeLock } from './schema-locks.js';
 import { configureSession } from './session-settings.js';
+import { stopSampling } from './stop-sampling.js';
 
 export interface PostgresSessions {
   readonly log: PostgresSession;
@@ -72,6 +74,8 @@ export async function connectPostgres(
     const epoch = await ownerEpoch.raise(log);
     await log.own(epoch);
     await snapshots.own(epoch);
+    await stopSampling(log, logData);
+    await stopSampling(log, snapshotData);
     return { log, snapshots, weak };
   } catch (error) {
     await Promise.allSettled(opened.filter(({ isInitialized }) => isInitialized).map((source) => source.destroy()));

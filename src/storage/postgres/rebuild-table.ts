@@ -18,7 +18,7 @@ const lockNotAvailable = '55P03';
 
 /**
  * Changing the type of the column makes the server copy the table into new files. Unlike VACUUM FULL, that keeps no
- * deleted rows for older transactions, and it discards the column's statistics, which quote values.
+ * deleted rows for older transactions, and it discards any statistics of the column, which quote values.
  *
  * @returns See `SqlSession.rebuild`.
  */

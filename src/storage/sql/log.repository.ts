@@ -18,6 +18,7 @@ import type { LogBase, LogPosition } from './log-position.js';
 import { baseChecksum, identityChecksum, requireRowChecksum } from './row-checksum.js';
 import type { RowCipher } from './row-cipher.js';
 import { RowUpkeep } from './row-upkeep.js';
+import { logData } from './sql-session.js';
 import type { SqlSession } from './sql-session.js';
 
 export const logEntities = [LogBatchEntity, HardStateEntity, LogBaseEntity, NodeIdentityEntity];
@@ -65,7 +66,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     protected readonly session: Session,
     known: readonly LogPosition[] = [],
   ) {
-    this.upkeep = new RowUpkeep(session, { table: 'log_batch', column: 'payload' }, true);
+    this.upkeep = new RowUpkeep(session, logData, true);
     this.batches = session.getRepository(LogBatchEntity);
     this.bases = session.getRepository(LogBaseEntity);
     this.identities = session.getRepository(NodeIdentityEntity);

@@ -14,6 +14,7 @@ import type { RowCipher } from './row-cipher.js';
 import { RowUpkeep } from './row-upkeep.js';
 import { draftColumns, openChunk, requireKnownFormat, sealChunk, toColumns, toMetadata } from './snapshot-record.js';
 import type { EncodedMetadata } from './snapshot-record.js';
+import { snapshotData } from './sql-session.js';
 import type { SqlSession } from './sql-session.js';
 
 export const snapshotEntities = [SnapshotEntity, SnapshotChunkEntity, SnapshotOwnerEntity];
@@ -58,7 +59,7 @@ export class SnapshotRepository {
     readonly session: SqlSession,
     private readonly warn: (message: string) => void,
   ) {
-    this.upkeep = new RowUpkeep(session, { table: 'snapshot_chunk', column: 'data' }, false);
+    this.upkeep = new RowUpkeep(session, snapshotData, false);
     this.snapshots = session.getRepository(SnapshotEntity);
     this.chunks = session.getRepository(SnapshotChunkEntity);
     this.owners = session.getRepository(SnapshotOwnerEntity);
