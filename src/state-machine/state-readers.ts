@@ -15,7 +15,7 @@ import type { State } from './state.js';
 export interface LaggingState extends Readonly<
   Pick<State, 'timeMs' | 'memoryBytes' | 'nextExpiryMs' | 'rememberedResult'>
 > {
-  readonly keyspace: Pick<Keyspace, 'revision' | 'keyCount' | 'history' | 'versionBytes'>;
+  readonly keyspace: Pick<Keyspace, 'revision' | 'oldestRevision' | 'keyCount' | 'history' | 'versionBytes'>;
   readonly idempotency: Pick<IdempotencyTable, 'entryCount' | 'bytes' | 'memoryBytes' | 'nextExpiryMs'>;
   readonly quota: Pick<Quota, 'capacities' | 'usedBytes'>;
   readonly schemas: Pick<Schemas, 'table'>;

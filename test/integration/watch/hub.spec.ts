@@ -4,6 +4,8 @@ import { decodeText } from '../../../src/lib/bytes.js';
 import { Random } from '../../../src/lib/random.js';
 import { WatchHub } from '../../../src/services/watch/hub/hub.js';
 import type { Reader } from '../../../src/services/watch/hub/reader.js';
+import { eraseLevel } from '../../../src/state-machine/commands/levels.js';
+import { encodeCommand } from '../../../src/state-machine/index.js';
 import { pick } from '../../support/draw.js';
 import { EventReader } from '../../support/watch/events.js';
 import { ReaderCheck } from '../../support/watch/reader-check.js';
@@ -163,4 +165,32 @@ test.each([1, 2, 3])('no earlier change follows `gone` if the history shrinks af
     tasks.shift()?.();
   }
   expect([client.problems, client.check.cursor]).toEqual([[], 200]);
+});
+
+test('an idle reader soon gets a revision from which it can resume after an erase', () => {
+  const watched = new WatchedStore(1_000_000);
+  watched.apply({ kind: 'level', level: eraseLevel, revisionBump: 0 });
+  const tasks: (() => void)[] = [];
+  const hub = new WatchHub({
+    store: watched.store,
+    nowMs: () => 0,
+    scheduler: { pause: (_workedMs, resume) => void tasks.push(resume) },
+    onWatched: () => undefined,
+  });
+  const sink = { write: () => true, end: () => undefined };
+  const subscription = { keys: ['a'], prefixes: [], hasPrevious: false, keysOnly: false, format: eventFormat('sse') };
+  const reader = hub.add(subscription, { revision: 0, withPresent: false }, sink);
+  const idAfter = (change: () => void): number => {
+    change();
+    hub.wake();
+    hub.tick();
+    while (tasks.length > 0) {
+      tasks.shift()?.();
+    }
+    return reader.lastId;
+  };
+
+  expect(idAfter(() => watched.put(['other', 'leaked']))).toBe(0);
+  const erase = encodeCommand({ idempotency: null, command: { kind: 'erase', key: 'other' } });
+  expect(idAfter(() => watched.store.apply({ index: 5, timeMs: 5, data: erase }))).toBe(1);
 });

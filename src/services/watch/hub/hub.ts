@@ -146,18 +146,22 @@ export class WatchHub {
     }
   }
 
-  /** Sends signs of progress to readers that have heard nothing for long. Call it about once a second. */
+  /**
+   * Sends signs of progress to readers that have heard nothing for long, or could no longer resume from what they have heard,
+   * as after an erase. Call it about once a second.
+   */
   tick(): void {
     const { store, nowMs } = this.parts;
     const now = nowMs();
-    const mark = store.peek().keyspace.history.written;
-    const markMax = store.peek().keyspace.history.bytesMax * progressPart;
+    const { history, oldestRevision } = store.peek().keyspace;
+    const [mark, markMax] = [history.written, history.bytesMax * progressPart];
     for (const stream of this.upToDate.all()) {
       if (this.busy.has(stream)) {
         continue;
       }
       const due = [...stream.readers].filter(
-        ({ writtenMs, writtenMark }) => now - writtenMs >= progressMs || mark - writtenMark > markMax,
+        ({ writtenMs, writtenMark, lastId }) =>
+          now - writtenMs >= progressMs || mark - writtenMark > markMax || lastId < oldestRevision,
       );
       if (due.length > 0) {
         stream.position.finish(Math.max(stream.position.revision, this.front.revision));
