@@ -56,6 +56,7 @@ it('raftctl erase asks, names an absent member, and succeeds once the value has 
   await until(() => /"action":"erase".*"db"/.test(readFileSync(`${leader.dataDir}.audit`, 'utf8')));
   expect(await raftctl('erase bd --yes')).toMatchObject({
     code: 0,
+    out: expect.stringMatching(/^No earlier values of "bd" are left/),
     errors: expect.stringContaining('Check its spelling'),
   });
 });

@@ -40,7 +40,7 @@ async function erase({ client, output, options }: Context<EraseFlags>, key = '')
   const name = inLine(JSON.stringify(key));
   const revision = await lastChangeOf(client, key);
   if (revision === undefined) {
-    output.note(`${name} has no change in the history. Check its spelling.`);
+    output.note(`${name} has no change in the history. Check its spelling: erase takes one key, not a folder.`);
   }
   if (options.yes !== true) {
     const others = revision === undefined ? '' : `, and the history of all keys before revision ${revision}`;
@@ -54,9 +54,11 @@ async function erase({ client, output, options }: Context<EraseFlags>, key = '')
       `The values can no longer be read, but it is unknown which members have finished: ${failureOf(cause).message}`,
     );
   });
+  const outcome =
+    revision === undefined ? `No earlier values of ${name} are left` : `Erased the earlier values of ${name}`;
   await output.result({ ...erased, ...progress }, () =>
     [
-      `Erased the earlier values of ${name}. The history begins at revision ${erased.oldest}.`,
+      `${outcome}. A current value stays. The history begins at revision ${erased.oldest}.`,
       ...progress.remnants.map(warningLine),
     ].join('\n'),
   );
