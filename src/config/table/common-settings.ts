@@ -118,7 +118,7 @@ export const commonSettings = {
       kind: 'text',
       form: 'keyFile',
       default: null,
-      help: 'Encrypts the log and the snapshots. Each line of the file is a key from "openssl rand -hex 32". The first encrypts, and the others only decrypt. A start converts the data to the first key, or decrypts them if the first line is "none".',
+      help: 'Encrypts the log and the snapshots. Each line of the file is a key from "openssl rand -hex 32". The first key encrypts, and the others only decrypt. A start converts the data to the first key, or decrypts them if "none" precedes it.',
     },
   },
   Log: {
