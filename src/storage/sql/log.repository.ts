@@ -196,7 +196,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     // Nobody else writes to the log, so its end is known, and an append needs to delete nothing first.
     const isAppending = reset === null && (first === null || first.firstIndex === before.lastIndex + 1);
     if (isAppending && batches.length <= 1 && identity === null) {
-      await this.append(first && this.sealed(first), hardState);
+      await (first === null ? this.append(null, hardState) : this.appendSealed(first, hardState));
       this.session.recordWritten(first?.payload.length ?? 0);
     } else {
       const bytes = batches.reduce((sum, batch) => sum + batch.payload.length, 0);
@@ -221,7 +221,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
       await this.cutAt(first.firstIndex);
     }
     for (const batch of batches) {
-      await this.append(this.sealed(batch), null);
+      await this.appendSealed(batch);
     }
   }
 
@@ -237,7 +237,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     }
     const kept = encodeBatch(decodeBatch(this.opened(row)).slice(0, index - row.firstIndex));
     await this.removeFrom(row.firstIndex);
-    await this.append(this.sealed(kept), null);
+    await this.appendSealed(kept);
   }
 
   /** Removes the entries up to `index` from the first batch. A conflict may have cut off the others meanwhile. */
@@ -254,15 +254,18 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     await this.session.transaction(row.byteLength, async () => {
       await this.batches.delete({ firstIndex: row.firstIndex });
       if (kept.length > 0) {
-        await this.append(this.sealed(encodeBatch(kept)), null);
+        await this.appendSealed(encodeBatch(kept));
       }
       await this.putBase(base);
     });
     this.position = { ...position, base };
   }
 
-  private sealed(batch: EntryBatch): EntryBatch {
-    return sealBatch(this.upkeep.cipher, batch);
+  private async appendSealed(batch: EntryBatch, hardState: HardState | null = null): Promise<void> {
+    const { cipher } = this.upkeep;
+    const sealed = sealBatch(cipher, batch);
+    await this.append(sealed, hardState);
+    cipher.release(sealed.payload);
   }
 
   private opened(row: LogBatchEntity): EntryBatch {

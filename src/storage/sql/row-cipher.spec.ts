@@ -54,3 +54,13 @@ it('never repeats a nonce under a salt, and draws a salt for each start and each
 
   expect([distinct(16), distinct(20)]).toEqual([3, rows.length]);
 });
+
+it.each([key, 'none'])('frees large copies at once, and never the data of the caller (%s)', (line) => {
+  const [cipher, data] = [cipherOf(line), new Uint8Array(2 ** 20).fill(7)];
+  const [written, read] = [cipher.seal(data, 'entry 7'), cipher.seal(data, 'entry 7')];
+
+  cipher.release(written);
+  expect(Buffer.compare(cipher.open(read, 'entry 7'), new Uint8Array(2 ** 20).fill(7))).toBe(0);
+  const copyBytes = line === 'none' ? 2 ** 20 : 0;
+  expect([data.length, written.length, read.length]).toEqual([2 ** 20, copyBytes, copyBytes]);
+});

@@ -143,6 +143,7 @@ export class SnapshotRepository {
       assert(chunk === open.nextChunk, `chunk ${open.nextChunk} of the snapshot is due, not ${chunk}`);
       const row = sealChunk(this.upkeep.cipher, { snapshotId: open.id, chunk }, data);
       await this.session.transaction(data.length, () => this.chunks.insert(row));
+      this.upkeep.cipher.release(row.data);
       open.nextChunk += 1;
       open.byteCount += data.length;
     });
