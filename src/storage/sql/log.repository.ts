@@ -12,6 +12,7 @@ import { NodeIdentityEntity } from '../entities/node-identity.entity.js';
 import { LostWritesError, StorageError, closed, corrupt } from '../errors/storage.errors.js';
 import { decodeBatch, encodeBatch, openBatch, sealBatch } from './batch-codec.js';
 import type { EncodedWrite, EntryBatch } from './batch-codec.js';
+import { freeLarge } from './large-buffers.js';
 import { loadLog, loadPosition, slicesOf, toBatch, toRow } from './load-log.js';
 import { positionAfter } from './log-position.js';
 import type { LogBase, LogPosition } from './log-position.js';
@@ -148,7 +149,12 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
     return this.upkeep.convert(next, async () => {
       for await (const rows of slicesOf(this.session)) {
         await this.batches.delete({ firstIndex: In(rows.map(({ firstIndex }) => firstIndex)) });
-        await this.batches.insert(rows.map((row) => toRow(sealBatch(next, this.opened(row)))));
+        const opened = rows.map((row) => this.opened(row));
+        const sealed = opened.map((batch) => sealBatch(next, batch));
+        await this.batches.insert(sealed.map(toRow));
+        for (const { payload } of [...opened, ...sealed]) {
+          freeLarge([payload]);
+        }
       }
     });
   }

@@ -10,6 +10,7 @@ import { SnapshotOwnerEntity } from '../entities/snapshot-owner.entity.js';
 import { SnapshotEntity } from '../entities/snapshot.entity.js';
 import { StorageError, corrupt } from '../errors/storage.errors.js';
 import type { FoundLog } from './log.repository.js';
+import { freeLarge } from './large-buffers.js';
 import type { RowCipher } from './row-cipher.js';
 import { RowUpkeep } from './row-upkeep.js';
 import { draftColumns, openChunk, requireKnownFormat, sealChunk, toColumns, toMetadata } from './snapshot-record.js';
@@ -211,8 +212,11 @@ export class SnapshotRepository {
       for (const row of await this.complete()) {
         for (let chunk = 0; chunk < row.chunkCount; chunk += 1) {
           const place = { snapshotId: row.id, chunk };
-          const { checksum, data } = sealChunk(next, place, await this.readChunk(row, chunk));
+          const plain = await this.readChunk(row, chunk);
+          const { checksum, data } = sealChunk(next, place, plain);
           await this.chunks.update(place, { checksum, data });
+          next.release(data);
+          freeLarge([plain]);
         }
       }
     });
