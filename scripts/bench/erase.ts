@@ -13,7 +13,7 @@ import type { RaftdbCluster } from './systems/raftdb.js';
 
 const VALUE_BYTES = 10_240;
 
-/** The history shares a snapshot with the data, and a larger one than 64 MiB is not scrubbed. */
+/** The history shares a snapshot with the data, and a larger one than 32 MiB is not scrubbed. */
 const FLAGS = [`--history-bytes-max=${2 ** 20}`];
 
 interface Round {
@@ -25,7 +25,7 @@ interface Round {
   readonly newTerms: number;
 }
 
-const defaults = { 'data-mib': 62, writers: 16, rounds: 5, postgres: false, encrypted: false };
+const defaults = { 'data-mib': 30, writers: 16, rounds: 5, postgres: false, encrypted: false };
 
 /** What writers notice of an erase, in the largest store that running nodes scrub. */
 export const erase = command(defaults, async (flags) => {

@@ -140,7 +140,7 @@ export function describeProtection(name: string, create: () => DamageFixture): v
 
     it('leaves the scrub of a large table to the next start', async () => {
       const { log, snapshots } = await startAndFill();
-      await takeSnapshot(snapshots, 9, { chunks: Array.from({ length: 65 }, () => new Uint8Array(2 ** 20)) });
+      await takeSnapshot(snapshots, 9, { chunks: Array.from({ length: 33 }, () => new Uint8Array(2 ** 20)) });
 
       await log.purge(eraseIndex);
       expect(log.protection).toMatchObject({
