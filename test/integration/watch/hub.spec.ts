@@ -190,7 +190,11 @@ test('an idle reader soon gets a revision from which it can resume after an eras
     return reader.lastId;
   };
 
-  expect(idAfter(() => watched.put(['other', 'leaked']))).toBe(0);
+  expect(
+    idAfter(() => {
+      watched.put(['other', 'leaked']);
+    }),
+  ).toBe(0);
   const erase = encodeCommand({ idempotency: null, command: { kind: 'erase', key: 'other' } });
   expect(idAfter(() => watched.store.apply({ index: 5, timeMs: 5, data: erase }))).toBe(1);
 });

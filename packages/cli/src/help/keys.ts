@@ -58,8 +58,9 @@ Before you erase:
   begins at that change. docs/guides/secrets.md says which copies an erase cannot reach.
 
 Exit code:
-  erase exits with 1 and names the members that have not cleared their log and snapshots within --wait.
-  It also warns with REMNANTS of copies in free space or set aside, which does not affect the exit code.
+  erase exits with 1 and names the members that have not cleared their log and snapshots within
+  --wait. It also warns with REMNANTS of copies in free space or in data that were set aside, which
+  does not affect the exit code.
 
 Example:
   raftctl erase app/color --yes`;
