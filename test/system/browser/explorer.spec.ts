@@ -191,7 +191,7 @@ describeWithBrowser('the explorer of a follower', () => {
     });
 
     it.each([
-      ['keys', 11],
+      ['keys', 12],
       ['locks', 3],
       ['leases', 2],
     ])(
