@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Cluster, ClusterWarnings, Warning } from '../../../../src/api/cluster.js';
 import { durationMs } from '../../../client/src/duration.js';
-import { hasCode } from '../../../client/src/errors.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
@@ -11,6 +10,7 @@ import { confirm } from '../confirm.js';
 import { CommandFailure, failureOf } from '../exit-codes.js';
 import { eraseHelp } from '../help/keys.js';
 import { inLine } from '../output/escape.js';
+import { newestChange } from '../recovery/newest-change.js';
 
 interface EraseFlags {
   readonly yes?: boolean;
@@ -38,7 +38,8 @@ export function addEraseCommand(program: Command): void {
 async function erase({ client, output, options }: Context<EraseFlags>, key = ''): Promise<void> {
   const waitMs = durationMs('--wait', options.wait);
   const name = inLine(JSON.stringify(key));
-  const revision = await lastChangeOf(client, key);
+  // The storage may still hold the values of a key that has no change in the history.
+  const revision = (await newestChange(client, key))?.revision;
   if (revision === undefined) {
     output.note(`${name} has no change in the history. Check its spelling: erase takes one key, not a folder.`);
   }
@@ -67,18 +68,6 @@ async function erase({ client, output, options }: Context<EraseFlags>, key = '')
       `Not finished on ${inLine(progress.unfinished.join(', '))}. A member finishes by itself once it runs and has caught up. ` +
         '`raftctl status` shows what keeps it, and another erase waits again.',
     );
-  }
-}
-
-/** Undefined if the history has none. The storage may still hold the values of such a key. */
-async function lastChangeOf(client: RaftdbClient, key: string): Promise<number | undefined> {
-  try {
-    return (await client.history(key, { pageSize: 1, level: 'consistent' }).next()).value?.revision;
-  } catch (error) {
-    if (hasCode(error, 'KEY_NOT_FOUND')) {
-      return undefined;
-    }
-    throw error;
   }
 }
 
