@@ -16,11 +16,13 @@ export function migrationsTable({ options }: DataSource): string {
   return options.migrationsTableName ?? 'migrations';
 }
 
-/** @returns Null if the mark is not set. */
-export async function readMark({ dataSource, runner }: SqlSession, mark: Mark): Promise<string | null> {
-  const sql = `SELECT name FROM ${migrationsTable(dataSource)} WHERE "timestamp" = ${markTimestamps[mark]}`;
-  const [row] = (await runner.query(sql)) as readonly { readonly name: string }[];
-  return row?.name.slice(texts[mark].length) ?? null;
+/** @returns The value of each mark; null if it is not set. */
+export async function readMarks({ dataSource, runner }: SqlSession): Promise<Readonly<Record<Mark, string | null>>> {
+  const sql = `SELECT "timestamp", name FROM ${migrationsTable(dataSource)}`;
+  const rows = (await runner.query(sql)) as readonly { readonly timestamp: number | string; readonly name: string }[];
+  const valueOf = (mark: Mark): string | null =>
+    rows.find(({ timestamp }) => Number(timestamp) === markTimestamps[mark])?.name.slice(texts[mark].length) ?? null;
+  return { key: valueOf('key'), erased: valueOf('erased'), remnants: valueOf('remnants') };
 }
 
 /** Must be called in a transaction. @param value - Null removes the mark. */
