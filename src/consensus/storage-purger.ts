@@ -3,7 +3,7 @@ import { Backoff } from '../lib/backoff.js';
 import { Periodic } from '../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../lifecycle/periodic-task.js';
 import { Clock } from '../ports/clock.port.js';
-import { LogStore } from '../ports/log-store.port.js';
+import { LogStore, unprotected } from '../ports/log-store.port.js';
 import { isOutage } from '../ports/outage.js';
 import type { LogIndex } from '../raft/index.js';
 import { Replica } from './replica.js';
@@ -50,7 +50,7 @@ export class StoragePurger implements PeriodicTask {
   }
 
   private isDue(index: LogIndex): boolean {
-    const { erasedIndex = 0, remnants = [] } = this.log.protection ?? {};
+    const { erasedIndex, remnants } = this.log.protection ?? unprotected;
     if (index > this.tried.index) {
       this.backoff.reset();
     }
