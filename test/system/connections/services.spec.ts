@@ -14,6 +14,9 @@ import { canStartPostgres } from '../../support/postgres/postgres.js';
 /** More than discovery and the request for the keys take together. */
 const issuerSteps = 22;
 
+/** After each cut of a sweep, a node backs off from Postgres for one to two seconds. That alone takes over four minutes. */
+const postgresSweepMsMax = 900_000;
+
 let testbed: Testbed;
 
 describeWithProc('a node', () => {
@@ -65,22 +68,26 @@ describeWithProc('a node', () => {
   });
 
   describeIf(canStartPostgres())('on Postgres', () => {
-    it.each(['disable', 'verify-full'])('outlives cuts of its sessions with sslmode=%s', async (sslmode) => {
-      const url = new URL((await startPostgres()).url);
-      const proxy = await testbed.proxy(Number(url.port));
-      url.host = proxy.address;
-      url.search = new URLSearchParams({
-        sslmode,
-        ...(sslmode !== 'disable' && { sslrootcert: testbed.caFile }),
-      }).toString();
-      const flags = ['--storage=postgres', '--postgres-timeout-ms=600000'];
-      const node = await testbed.node('off', { flags, env: { RAFTDB_POSTGRES_URL: url.href } });
-      const write = (): Promise<void> => node.untilOk('PUT', '/key/a', '1');
-      await proxy.sweep(write, 20);
-      await write();
-      // One session is for the log, and one for the snapshots.
-      await node.expectHealthy(2);
-    });
+    it.each(['disable', 'verify-full'])(
+      'outlives cuts of its sessions with sslmode=%s',
+      async (sslmode) => {
+        const url = new URL((await startPostgres()).url);
+        const proxy = await testbed.proxy(Number(url.port));
+        url.host = proxy.address;
+        url.search = new URLSearchParams({
+          sslmode,
+          ...(sslmode !== 'disable' && { sslrootcert: testbed.caFile }),
+        }).toString();
+        const flags = ['--storage=postgres', '--postgres-timeout-ms=600000'];
+        const node = await testbed.node('off', { flags, env: { RAFTDB_POSTGRES_URL: url.href } });
+        const write = (): Promise<void> => node.untilOk('PUT', '/key/a', '1');
+        await proxy.sweep(write, 20);
+        await write();
+        // One session is for the log, and one for the snapshots.
+        await node.expectHealthy(2);
+      },
+      postgresSweepMsMax,
+    );
   });
 });
 
