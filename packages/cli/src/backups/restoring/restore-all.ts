@@ -101,7 +101,12 @@ function report(
     lines.push(`${verb} ${counted(keys, 'key')} from ${file}${at}. Skipped ${leftOut} with a lease or TTL.`);
   }
   if (plan !== null) {
-    lines.push(`${verb} ${counted(plan.missing.length, 'token')}. Skipped ${plan.skipped.length}.`);
+    const { missing, skipped } = plan;
+    lines.push(
+      missing.length === 0
+        ? 'No token needs to be restored.'
+        : `${verb} ${counted(missing.length, 'token')}. Skipped ${skipped.length}.`,
+    );
   }
   const tokens = plan && { tokens: plan.missing.map(({ id, name }) => ({ id, name })), skippedTokens: plan.skipped };
   return output.result({ ...restored, file, ...tokens }, () => lines.join('\n'));
