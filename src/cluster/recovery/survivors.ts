@@ -121,7 +121,9 @@ export function adviceOn(
   return (
     `${counted(voters, 'voter responds', 'voters respond')}, and a majority is ${quorum}. The others may still be running: check their DNS names, their certificates and the network first. ` +
     'Bring them back if there is any way. Only if they are permanently lost: ' +
-    (takesTicket ? `with the Helm chart, upgrade with --set recovery=${ticket} and wait. Without it, ` : '') +
+    (takesTicket
+      ? `with the Helm chart, add --set recovery=${ticket} to your helm upgrade and wait. Without it, `
+      : '') +
     `stop all members, and run on the data of ${chosen.id}: raftd recover --keep ${chosen.id}=${chosen.httpAddr} DATA_DIR. ` +
     `Start it, and let the others join it with empty disks. Entries that only the lost members had are gone.`
   );

@@ -34,9 +34,7 @@ export class Guard {
       return;
     }
     if (this.plan.recovery.endsWith(`:${cluster.clusterId}`)) {
-      throw refusal(
-        'The cluster has a leader, so a recovery would split it. Remove the ticket with --set recovery=null.',
-      );
+      throw refusal('The cluster has a leader, so a recovery would split it. Upgrade without the ticket.');
     }
     const staying = cluster.members.filter((member) => !this.isSurplus(member));
     if (restarts) {
