@@ -59,7 +59,7 @@ configFile:
   key: raftdb.env
 
 ui:
-  # Serves the web console at `/ui`. An Ingress exposes it only with the path `/`.
+  # Serves the web console at `/ui`. An Ingress or HTTPRoute exposes it only with the path `/`.
   enabled: true
 
 requestLog:
@@ -109,8 +109,8 @@ tls:
   # Name of the secret that `secure` or `certificate` creates for the nodes. Empty: `FULLNAME-tls`, or
   # `FULLNAME-node-tls` if `secure` creates it and `ingress.tls` uses that name.
   secretName: ''
-  # `require`, or `accept` to allow plaintext too while migrating. With `accept`, the Ingress, Prometheus and backups
-  # use HTTP.
+  # `require`, or `accept` to allow plaintext too while migrating. With `accept`, the Ingress, the Gateway,
+  # Prometheus and backups use HTTP.
   mode: require
   certificate:
     # Creates a cert-manager Certificate for all nodes and enables TLS.
@@ -209,6 +209,10 @@ service:
   port: 8091
   # Annotations of the client service.
   annotations: {}
+  # Port on the machines, for the types `NodePort` and `LoadBalancer`. 0: Kubernetes chooses one.
+  nodePort: 0
+  # Class of a `LoadBalancer` service. Empty: the default. Kubernetes cannot change it later.
+  loadBalancerClass: ''
   # Source ranges allowed by a `LoadBalancer` service, as `- 192.0.2.0/24`. Empty: all.
   loadBalancerSourceRanges: []
 
@@ -236,6 +240,23 @@ ingress:
   # `className` is empty or contains `traefik`, and `service.annotations` names no transport.
   traefikTransport: auto
 
+httpRoute:
+  # Creates an HTTPRoute, and a BackendTLSPolicy if the nodes require TLS. Without `tokens`, put your own authentication
+  # in front of it.
+  enabled: false
+  # Gateways of the route, as `- { name: NAME, namespace: NAMESPACE, sectionName: LISTENER }`.
+  parentRefs: []
+  # Hosts of the route. A change causes a rolling restart, because nodes refuse unknown hosts.
+  hostnames: []
+  # Paths of the route. Empty: `/key`, and with `tokens` all data routes. `/` also exposes administration.
+  paths: []
+  # Annotations of the route.
+  annotations: {}
+  # Time limit of a request, which also ends watches and lock waits. `0s`: none. Empty: the controller's default.
+  requestTimeout: 0s
+  # ConfigMap with the `ca.crt` of the nodes. Required for your own certificate or cert-manager's.
+  caConfigMap: ''
+
 podDisruptionBudget:
   # Creates a PodDisruptionBudget that keeps a majority ready.
   enabled: true
@@ -243,7 +264,8 @@ podDisruptionBudget:
 networkPolicy:
   # Creates a NetworkPolicy that restricts the peer port to the nodes.
   enabled: true
-  # NetworkPolicy `from` rules for the client port. Include Prometheus and the Ingress controller. Empty: everyone.
+  # NetworkPolicy `from` rules for the client port. Include Prometheus, and the Ingress controller or Gateway.
+  # Empty: everyone.
   httpFrom: []
   # Further ports that the nodes and those clients may reach, such as 15008 for Istio's ambient mode.
   extraPorts: []
@@ -335,13 +357,14 @@ metrics:
 # Keeps nodes on separate machines: `soft` (preferred), `hard` (required) or `none`.
 podAntiAffinity: soft
 
-# Additional `nodeAffinity`, `podAffinity` or `podAntiAffinity`.
+# Additional `nodeAffinity`, `podAffinity` or `podAntiAffinity`. The jobs get only the first.
 affinity: {}
 
 # Spreads the nodes evenly over zones where possible.
 spreadOverZones: true
 
-# Additional topology spread constraints. Their label selector defaults to the nodes.
+# Additional topology spread constraints. Their label selector defaults to the nodes. One for zones replaces
+# `spreadOverZones`.
 topologySpreadConstraints: []
 
 # Node selector of all pods.
@@ -353,8 +376,14 @@ tolerations: []
 # Priority class of the pods.
 priorityClassName: ''
 
+# Scheduler of all pods. Empty: the default scheduler.
+schedulerName: ''
+
 # Labels of all objects.
 commonLabels: {}
+
+# Annotations of all objects. For the pods, use `podAnnotations` and `jobs.podAnnotations`.
+commonAnnotations: {}
 
 # Labels of the pods.
 podLabels: {}
@@ -372,6 +401,8 @@ podSecurityContext:
   runAsGroup: '65532'
   # Group that owns the volumes. Null: the platform chooses one.
   fsGroup: '65532'
+  # SELinux context of all pods, such as `{ level: 's0:c123,c456' }`.
+  seLinuxOptions: {}
 
 serviceAccount:
   # Creates a service account. It has no permissions. Only with `secure` do the nodes get its token, to read the
@@ -402,3 +433,7 @@ extraVolumes: []
 
 # Additional volume mounts of the nodes.
 extraVolumeMounts: []
+
+# Additional objects of the release, such as an ExternalSecret. An object is used as it is, and a string as a Helm
+# template. They do not get `commonLabels` or `commonAnnotations`.
+extraObjects: []

@@ -8,6 +8,8 @@ nodeOptions: --enable-source-maps
 service:
   type: LoadBalancer
   port: 80
+  nodePort: 30091
+  loadBalancerClass: example.com/internal
   annotations:
     example.com/scheme: internal
   loadBalancerSourceRanges:
@@ -15,6 +17,12 @@ service:
     - 2001:db8::/32
 commonLabels:
   team: platform
+commonAnnotations:
+  example.com/owner: platform
+schedulerName: packing
+podSecurityContext:
+  seLinuxOptions:
+    level: s0:c123,c456
 podLabels:
   version: stable
 podAnnotations:

@@ -39,16 +39,25 @@
 {{- if and .Values.ingress.enabled (not .Values.ingress.hosts) }}
 {{- fail "ingress.enabled is true: name at least one host in ingress.hosts" }}
 {{- end }}
-{{- if and .Values.service.loadBalancerSourceRanges (ne .Values.service.type "LoadBalancer") }}
-{{- fail (printf "service.loadBalancerSourceRanges needs service.type: LoadBalancer, and it is %s" .Values.service.type) }}
-{{- end }}
+{{- include "raftdb.checkService" .Values.service }}
 {{- $backup := default dict .Values.backup }}
 {{- if and $backup.enabled (not $backup.schedule) }}
-{{- fail "backup.schedule is missing, as after `helm upgrade --reuse-values` from an earlier chart: use --reset-then-reuse-values" }}
+{{- fail "backup.schedule is missing, as after `helm upgrade --reuse-values` from an earlier chart: pass your values with --values instead" }}
 {{- end }}
 {{- $s3 := default dict $backup.s3 }}
 {{- if and (not $s3.url) (or $s3.endpoint $s3.existingSecret $s3.region $s3.caSecret) }}
 {{- fail "backup.s3 has no url, so backups would stay in the cluster: set backup.s3.url to s3://BUCKET/PREFIX" }}
+{{- end }}
+{{- end }}
+
+{{- define "raftdb.checkService" -}}
+{{- range $name := list "loadBalancerSourceRanges" "loadBalancerClass" }}
+{{- if and (index $ $name) (ne $.type "LoadBalancer") }}
+{{- fail (printf "service.%s needs service.type: LoadBalancer, and it is %s" $name $.type) }}
+{{- end }}
+{{- end }}
+{{- if and .nodePort (eq .type "ClusterIP") }}
+{{- fail "service.nodePort needs service.type: NodePort or LoadBalancer, and it is ClusterIP" }}
 {{- end }}
 {{- end }}
 

@@ -53,8 +53,8 @@ app.kubernetes.io/component: backup
 {{- end }}
 
 {{/*
-How the Ingress, Prometheus and the backups ask them, which go on during an upgrade: every node must understand it, the ones that
-the upgrade has not reached yet too. Those have no TLS while the mode becomes `accept`, and take both when it becomes `require`.
+The scheme of the Ingress, the Gateway, Prometheus and the backups, which continue during an upgrade. The nodes that the upgrade has not
+reached yet must understand it too: they have no TLS while the mode becomes `accept`, and take both when it becomes `require`.
 */}}
 {{- define "raftdb.steadyScheme" -}}
 {{- ternary "http" (include "raftdb.scheme" .) (eq (include "raftdb.tlsMode" .) "accept") }}
@@ -109,18 +109,6 @@ The name stays, because Ingresses and monitors refer to it.
 {{/* Its key there; releases that know no newer values have none. */}}
 {{- define "raftdb.rootKey" -}}
 {{- default "root-token" (default dict .Values.tokens).rootKey }}
-{{- end }}
-
-{{/* Labels of every object. */}}
-{{- define "raftdb.labels" -}}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
-app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-{{- with .Values.commonLabels }}
-{{ toYaml . }}
-{{- end }}
 {{- end }}
 
 {{- define "raftdb.serviceAccountName" -}}

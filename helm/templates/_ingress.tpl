@@ -1,36 +1,48 @@
+{{/* The paths that applications need, as JSON: the keys alone, and with tokens every path that needs no admin. */}}
+{{- define "raftdb.safePaths" -}}
+{{- if include "raftdb.tokenSecret" . }}
+{{- list "/key" "/increment" "/txn" "/batch" "/lease" "/lock" "/watch" "/discovery" "/probe" "/token/self" | toJson }}
+{{- else }}
+{{- list "/key" | toJson }}
+{{- end }}
+{{- end }}
+
+{{/* The hosts for which the values name the path `/`, separated by commas. The Ingress records them for raftdb.openHosts. */}}
+{{- define "raftdb.hostsOpenedByValues" -}}
+{{- $hosts := list }}
+{{- range .Values.ingress.hosts }}
+{{- if has "/" (default list (default $.Values.ingress.paths .paths)) }}
+{{- $hosts = append $hosts .host }}
+{{- end }}
+{{- end }}
+{{- join "," $hosts }}
+{{- end }}
+
 {{/*
-Hosts that the Ingress of this release gives all paths now, as JSON. An upgrade leaves these to those who rely on them, until
-the values name paths. Only an upgrade of a release that runs can be looked at.
+The hosts for which the deployed Ingress has the path `/` although no value asked for it, as JSON. That was the default of chart 0.1.0,
+so an upgrade keeps it until the values name paths.
 */}}
 {{- define "raftdb.openHosts" -}}
 {{- $hosts := list }}
 {{- $present := (lookup "networking.k8s.io/v1" "Ingress" .Release.Namespace (include "raftdb.fullname" .)) }}
+{{- $byValues := dig "metadata" "annotations" "raftdb/opened-by-values" "" $present | splitList "," }}
 {{- range $rule := dig "spec" "rules" list $present }}
 {{- range dig "http" "paths" list $rule }}
-{{- if eq .path "/" }}
-{{- $hosts = append $hosts (default "" $rule.host) }}
+{{- if and (eq .path "/") (not (has $rule.host $byValues)) }}
+{{- $hosts = append $hosts $rule.host }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- toJson $hosts }}
 {{- end }}
 
-{{/*
-Paths of one host, `host` of the argument, as JSON: those that it names, else those of all hosts, else the keys alone. With tokens
-these are all paths that a token for keys is good for, and none that takes an admin's.
-*/}}
+{{/* Takes `root`, and an entry of ingress.hosts as `host`. Its paths, as JSON. */}}
 {{- define "raftdb.ingressPaths" -}}
-{{- $paths := default .root.Values.ingress.paths .host.paths }}
-{{- if not $paths }}
-{{- if has .host.host (include "raftdb.openHosts" .root | fromJsonArray) }}
-{{- $paths = list "/" }}
-{{- else if include "raftdb.tokenSecret" .root }}
-{{- $paths = list "/key" "/increment" "/txn" "/batch" "/lease" "/lock" "/watch" "/discovery" "/probe" "/token/self" }}
+{{- with default .root.Values.ingress.paths .host.paths }}
+{{- toJson . }}
 {{- else }}
-{{- $paths = list "/key" }}
+{{- ternary (list "/" | toJson) (include "raftdb.safePaths" .root) (has .host.host (include "raftdb.openHosts" .root | fromJsonArray)) }}
 {{- end }}
-{{- end }}
-{{- toJson $paths }}
 {{- end }}
 
 {{/* Not empty if an Ingress controller must use TLS to reach the nodes. */}}

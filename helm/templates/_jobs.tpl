@@ -26,19 +26,17 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   {{- include "raftdb.podSecurityContext" . | nindent 2 }}
-{{- with .Values.priorityClassName }}
-priorityClassName: {{ . | quote }}
+{{- with include "raftdb.placement" . | fromJson }}
+{{ toYaml . }}
 {{- end }}
 {{- with (default dict .Values.affinity).nodeAffinity }}
 affinity:
   nodeAffinity:
     {{- toYaml . | nindent 4 }}
 {{- end }}
-{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" }}
-{{- with index $.Values $field }}
-{{ $field }}:
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets:
   {{- toYaml . | nindent 2 }}
-{{- end }}
 {{- end }}
 {{- end }}
 

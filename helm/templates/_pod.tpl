@@ -8,7 +8,7 @@
 {{- end }}
 
 {{/*
-Settings of the node as YAML: those of the values, and what the Ingress and Prometheus need.
+Settings of the node as YAML: those of the values, and what the Ingress, the Gateway and Prometheus need.
 
 Nodes refuse browsers that ask for unknown hosts, since a foreign page could have made these up. Prometheus has no token unless the
 values name one.
@@ -22,12 +22,17 @@ values name one.
 {{- range $name, $value := .Values.settings }}
 {{- $settings = set $settings $name $value }}
 {{- end }}
+{{- $hosts := list }}
 {{- if .Values.ingress.enabled }}
-{{- $hosts := without (list (index $settings "http-hosts")) nil }}
 {{- range .Values.ingress.hosts }}
 {{- $hosts = append $hosts .host }}
 {{- end }}
-{{- $settings = set $settings "http-hosts" (join "," $hosts) }}
+{{- end }}
+{{- if include "raftdb.hasRoute" . }}
+{{- $hosts = concat $hosts (default list .Values.httpRoute.hostnames) }}
+{{- end }}
+{{- with $hosts }}
+{{- $settings = set $settings "http-hosts" (prepend . (index $settings "http-hosts") | compact | uniq | join ",") }}
 {{- end }}
 {{- toYaml $settings }}
 {{- end }}
@@ -120,43 +125,4 @@ readinessProbe:
     {{- . | nindent 4 }}
     {{- end }}
   {{- toYaml .Values.probes.readiness | nindent 2 }}
-{{- end }}
-
-{{/* On which machines the nodes run. */}}
-{{- define "raftdb.scheduling" -}}
-{{- with .Values.priorityClassName }}
-priorityClassName: {{ . | quote }}
-{{- end }}
-{{- with .Values.nodeSelector }}
-nodeSelector:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.tolerations }}
-tolerations:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "raftdb.selectorLabels" . | fromYaml)) }}
-{{- $apart := dict }}
-{{- if eq .Values.podAntiAffinity "hard" }}
-{{- $apart = dict "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term)) }}
-{{- else if eq .Values.podAntiAffinity "soft" }}
-{{- $apart = dict "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term))) }}
-{{- end }}
-{{- with merge (deepCopy (default dict .Values.affinity)) $apart }}
-affinity:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- if or .Values.spreadOverZones .Values.topologySpreadConstraints }}
-{{- $selector := dict "labelSelector" (dict "matchLabels" (include "raftdb.selectorLabels" . | fromYaml)) }}
-topologySpreadConstraints:
-  {{- if .Values.spreadOverZones }}
-  - maxSkew: 1
-    topologyKey: topology.kubernetes.io/zone
-    whenUnsatisfiable: ScheduleAnyway
-    {{- toYaml $selector | nindent 4 }}
-  {{- end }}
-  {{- range .Values.topologySpreadConstraints }}
-  - {{- toYaml (merge (deepCopy .) $selector) | nindent 4 }}
-  {{- end }}
-{{- end }}
 {{- end }}

@@ -34,6 +34,10 @@ fsGroup: {{ int64 . }}
 # Volumes that belong to the group already are not walked through at every start.
 fsGroupChangePolicy: OnRootMismatch
 {{- end }}
+{{- with .Values.podSecurityContext.seLinuxOptions }}
+seLinuxOptions:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 seccompProfile:
   type: RuntimeDefault
 {{- end }}

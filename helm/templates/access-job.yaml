@@ -1,22 +1,17 @@
 {{- /* During a reset, the cluster may not know the root token yet. The upgrade that ends the reset runs it. */}}
 {{- if and .Values.secure (ne (toString (index .Values.settings "root-token-reset")) "true") }}
-{{- include "raftdb.checkHook" (list . "batch/v1" "Job" (printf "%s-access" (include "raftdb.fullname" .))) }}
+{{- $name := printf "%s-access" (include "raftdb.fullname" .) }}
+{{- include "raftdb.checkHook" (list . "batch/v1" "Job" $name) }}
+{{- $hook := include "raftdb.hook" "post" | fromYaml }}
+{{- $_ := set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- /* Argo CD would run Helm's hook only once every object is healthy. This wave follows that of the nodes. */}}
+{{- $_ = set $hook "argocd.argoproj.io/hook" "Sync" }}
+{{- $_ = set $hook "argocd.argoproj.io/hook-delete-policy" "BeforeHookCreation,HookSucceeded" }}
+{{- $_ = set $hook "argocd.argoproj.io/sync-wave" "1" }}
 # Creates, changes and revokes tokens until they match the value `access`.
 apiVersion: batch/v1
 kind: Job
-metadata:
-  name: {{ include "raftdb.fullname" . }}-access
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-  annotations:
-    helm.sh/hook: post-install,post-upgrade,post-rollback
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
-    # Argo CD would run Helm's hook only once every object is healthy. This wave follows that of the nodes.
-    argocd.argoproj.io/hook: Sync
-    argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
-    argocd.argoproj.io/sync-wave: '1'
+{{ include "raftdb.metadata" (dict "root" . "name" $name "annotations" $hook) }}
 spec:
   # Without --wait it can meet a node that still has the former settings.
   backoffLimit: 4

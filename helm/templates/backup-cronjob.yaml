@@ -1,18 +1,10 @@
 {{- with .Values.backup }}
 {{- if .enabled }}
 {{- $s3 := default dict .s3 }}
+{{- $wave := include "raftdb.afterAccess" $ | fromYaml }}
 apiVersion: batch/v1
 kind: CronJob
-metadata:
-  name: {{ include "raftdb.fullname" $ }}-backup
-  namespace: {{ $.Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" $ | nindent 4 }}
-    app.kubernetes.io/component: backup
-  {{- with include "raftdb.afterAccess" $ }}
-  annotations:
-    {{- . | nindent 4 }}
-  {{- end }}
+{{ include "raftdb.metadata" (dict "root" $ "name" (printf "%s-backup" (include "raftdb.fullname" $)) "component" "backup" "annotations" $wave) }}
 spec:
   schedule: {{ .schedule | quote }}
   timeZone: {{ .timeZone | quote }}

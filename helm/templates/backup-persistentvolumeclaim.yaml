@@ -19,22 +19,16 @@ spec:
 
 {{- with .Values.backup }}
 {{- if and .enabled (not .existingClaim) (not (default dict .s3).url) }}
+{{- $name := include "raftdb.fullname" $ }}
+{{- $wave := include "raftdb.afterAccess" $ | fromYaml }}
+{{- /* The backups outlive the release, and a switch to S3. Argo CD ignores Helm's policy when it prunes. */}}
+{{- $kept := dict
+  "helm.sh/resource-policy" "keep"
+  "argocd.argoproj.io/sync-options" "Prune=false,Delete=false"
+  "argocd.argoproj.io/compare-options" "IgnoreExtraneous" }}
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata:
-  name: {{ include "raftdb.fullname" $ }}-backups
-  namespace: {{ $.Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" $ | nindent 4 }}
-    app.kubernetes.io/component: backup
-  annotations:
-    # The backups outlive the release, and a switch to S3. Argo CD ignores Helm's policy when it prunes.
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false
-    argocd.argoproj.io/compare-options: IgnoreExtraneous
-    {{- with include "raftdb.afterAccess" $ }}
-    {{- . | nindent 4 }}
-    {{- end }}
+{{ include "raftdb.metadata" (dict "root" $ "name" (printf "%s-backups" $name) "component" "backup" "annotations" (merge $kept $wave)) }}
 spec:
   accessModes: [ReadWriteOnce]
   {{- if eq .storageClassName "-" }}
@@ -49,17 +43,9 @@ spec:
 # A WaitForFirstConsumer class binds the claim only once a pod uses it, and `helm --wait` waits for that.
 apiVersion: batch/v1
 kind: Job
-metadata:
-  # The template of a job is immutable, so another template needs another name.
-  name: {{ include "raftdb.fullname" $ }}-bind-{{ include "raftdb.bindPod" $ | sha256sum | trunc 8 }}
-  namespace: {{ $.Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" $ | nindent 4 }}
-    app.kubernetes.io/component: backup
-  {{- with include "raftdb.afterAccess" $ }}
-  annotations:
-    {{- . | nindent 4 }}
-  {{- end }}
+{{- /* The template of a job is immutable, so another template needs another name. */}}
+{{- $job := printf "%s-bind-%s" $name (include "raftdb.bindPod" $ | sha256sum | trunc 8) }}
+{{ include "raftdb.metadata" (dict "root" $ "name" $job "component" "backup" "annotations" $wave) }}
 spec:
   template:
     {{- include "raftdb.bindPod" $ | nindent 4 }}

@@ -1,20 +1,14 @@
 {{- if .Values.ingress.enabled }}
+{{- $annotations := merge (deepCopy (default dict .Values.ingress.annotations)) (include "raftdb.afterAccess" . | fromYaml) }}
+{{- if include "raftdb.ingressNeedsTls" . }}
+{{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
+{{- end }}
+{{- with include "raftdb.hostsOpenedByValues" . }}
+{{- $_ := set $annotations "raftdb/opened-by-values" . }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-  {{- $annotations := deepCopy (default dict .Values.ingress.annotations) }}
-  {{- if include "raftdb.ingressNeedsTls" . }}
-  {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
-  {{- end }}
-  {{- $annotations = merge $annotations (include "raftdb.afterAccess" . | fromYaml) }}
-  {{- with $annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .) "annotations" $annotations) }}
 spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ . | quote }}

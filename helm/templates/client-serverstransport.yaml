@@ -2,11 +2,7 @@
 # Traefik connects to the addresses of the pods, so it needs a name from their certificate as well as the CA.
 apiVersion: traefik.io/v1alpha1
 kind: ServersTransport
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .)) }}
 spec:
   serverName: {{ include "raftdb.clientHost" . | quote }}
   # Traefik deprecates this field in favor of rootCAs, which its earlier versions lack.

@@ -10,20 +10,13 @@
 {{- /* Where `lookup` works, raftdb.checkStorage has seen the StatefulSet itself, or that it was deleted for a resize. */}}
 {{- $deployed := dig "data" "release.json" "{}" (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-members" $name)) | fromJson }}
 {{- $_ = set $plan "approvedStorage" (default "" $deployed.storage) }}
+{{- $hook := include "raftdb.hook" "pre" | fromYaml }}
+{{- $_ = set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
 # Runs before anything is applied: refuses a change that would cost the quorum, and removes members before their pods stop.
 # Whatever the release creates may be missing at this point, so every reference is optional.
 apiVersion: batch/v1
 kind: Job
-metadata:
-  name: {{ $name }}-guard
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    app.kubernetes.io/component: guard
-  annotations:
-    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
+{{ include "raftdb.metadata" (dict "root" . "name" (printf "%s-guard" $name) "component" "guard" "annotations" $hook) }}
 spec:
   backoffLimit: 0
   # A guard whose image arrives late must not remove members after Helm has given up.

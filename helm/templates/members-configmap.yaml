@@ -1,16 +1,12 @@
+{{- $annotations := dict }}
+{{- if .Values.secure }}
+{{- /* Argo CD compares no hooks, so without this it would not sync a change of `access`. */}}
+{{- $_ := set $annotations "checksum/access" (include "raftdb.accessTokens" . | sha256sum) }}
+{{- end }}
 # The nodes reread the member count and a recovery ticket while they run. The guard reads release.json.
 apiVersion: v1
 kind: ConfigMap
-metadata:
-  name: {{ include "raftdb.fullname" . }}-members
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-  {{- if .Values.secure }}
-  annotations:
-    # Argo CD compares no hooks, so without this it would not sync a change of `access`.
-    checksum/access: {{ include "raftdb.accessTokens" . | sha256sum | quote }}
-  {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (printf "%s-members" (include "raftdb.fullname" .)) "annotations" $annotations) }}
 data:
   members: {{ include "raftdb.memberCount" . | quote }}
   release.json: {{ include "raftdb.release" . | quote }}

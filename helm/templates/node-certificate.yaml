@@ -1,13 +1,8 @@
 {{- if dig "certificate" "enabled" false (default dict .Values.tls) }}
 {{- include "raftdb.checkCertificateSecret" . }}
-{{- $client := include "raftdb.fullname" . }}
 apiVersion: cert-manager.io/v1
 kind: Certificate
-metadata:
-  name: {{ $client | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .)) }}
 spec:
   secretName: {{ include "raftdb.tlsSecret" . | quote }}
   issuerRef:

@@ -1,11 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .)) }}
 spec:
   podSelector:
     matchLabels:

@@ -1,11 +1,7 @@
 {{- if .Values.podDisruptionBudget.enabled }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .)) }}
 spec:
   # Unlike maxUnavailable, this holds however many pods the StatefulSet has after a failed upgrade or `kubectl scale`.
   minAvailable: {{ include "raftdb.minAvailable" . }}

@@ -2,14 +2,7 @@
 {{- $selector := printf "namespace=%q, job=%q" .Release.Namespace .Release.Name }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    {{- with .Values.metrics.rules.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .) "labels" .Values.metrics.rules.labels) }}
 spec:
   groups:
     - name: {{ include "raftdb.fullname" . | quote }}

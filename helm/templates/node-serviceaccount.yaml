@@ -1,14 +1,6 @@
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount
-metadata:
-  name: {{ include "raftdb.serviceAccountName" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.serviceAccountName" .) "annotations" .Values.serviceAccount.annotations) }}
 automountServiceAccountToken: false
 {{- end }}

@@ -1,14 +1,7 @@
 {{- if .Values.metrics.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    {{- with .Values.metrics.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .) "labels" .Values.metrics.serviceMonitor.labels) }}
 spec:
   jobLabel: app.kubernetes.io/instance
   # The service that lists every node once, ready or not.

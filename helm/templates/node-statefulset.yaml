@@ -1,12 +1,7 @@
 {{- include "raftdb.check" . }}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: {{ include "raftdb.fullname" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    app.kubernetes.io/component: node
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .) "component" "node") }}
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ include "raftdb.peersName" . | quote }}

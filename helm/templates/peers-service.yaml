@@ -1,12 +1,7 @@
 # The name of each node, and one name for all of them: also for those that are not ready, since they found the cluster.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ include "raftdb.peersName" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    app.kubernetes.io/component: peers
+{{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.peersName" .) "component" "peers") }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

@@ -21,19 +21,17 @@
 {{- $_ = set $plan "tls" (dict "secret" (include "raftdb.tlsSecret" .) "authority" $authority "hosts" $hosts) }}
 {{- $objects = concat $objects (list $plan.tls.secret $authority) }}
 {{- end }}
-{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-weight" "-2" }}
-{{- $metadata := dict "name" $account "namespace" .Release.Namespace "labels" (include "raftdb.labels" . | fromYaml) "annotations" $hook }}
+{{- $hook := set (include "raftdb.hook" "pre" | fromYaml) "helm.sh/hook-weight" "-2" }}
+{{- $metadata := include "raftdb.metadata" (dict "root" . "name" $account "annotations" $hook) }}
 # Generates the CA, the certificate and the root token unless they exist. Its permissions last only while the hooks run.
 apiVersion: v1
 kind: ServiceAccount
-metadata:
-  {{- toYaml $metadata | nindent 2 }}
+{{ $metadata }}
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata:
-  {{- toYaml $metadata | nindent 2 }}
+{{ $metadata }}
 rules:
   # Kubernetes cannot restrict this verb to names.
   - apiGroups: ['']
@@ -46,8 +44,7 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata:
-  {{- toYaml $metadata | nindent 2 }}
+{{ $metadata }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -57,13 +54,11 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace | quote }}
 ---
-{{- $_ = set $metadata "name" $name }}
 {{- $_ = set $hook "helm.sh/hook-weight" "-1" }}
 {{- $_ = set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
 apiVersion: batch/v1
 kind: Job
-metadata:
-  {{- toYaml $metadata | nindent 2 }}
+{{ include "raftdb.metadata" (dict "root" . "name" $name "annotations" $hook) }}
 spec:
   backoffLimit: 2
   activeDeadlineSeconds: 240

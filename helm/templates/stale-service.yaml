@@ -2,16 +2,7 @@
 # For reads with level=stale, which every node answers: also where it is not ready for want of a leader.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ include "raftdb.fullname" . }}-stale
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    app.kubernetes.io/component: stale
-  {{- with .Values.staleService.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (printf "%s-stale" (include "raftdb.fullname" .)) "component" "stale" "annotations" .Values.staleService.annotations) }}
 spec:
   publishNotReadyAddresses: true
   selector:

@@ -1,19 +1,10 @@
+{{- $pod := include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.testLabels") | fromYaml }}
+{{- /* The pod stays until the next test, because Helm 3 reads `--logs` after it has deleted hooks. */}}
+{{- $hook := merge (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation") (default dict $pod.annotations) }}
 # `helm test`: writes a key through the service for clients, reads it back, and deletes it.
 apiVersion: v1
 kind: Pod
-metadata:
-  name: {{ include "raftdb.fullname" . }}-test
-  namespace: {{ .Release.Namespace | quote }}
-  {{- $metadata := include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.testLabels") | fromYaml }}
-  labels:
-    {{- merge $metadata.labels (include "raftdb.labels" . | fromYaml) | toYaml | nindent 4 }}
-  annotations:
-    helm.sh/hook: test
-    # The pod stays until the next test, because Helm 3 reads `--logs` after it has deleted hooks.
-    helm.sh/hook-delete-policy: before-hook-creation
-    {{- with $metadata.annotations }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+{{ include "raftdb.metadata" (dict "root" . "name" (printf "%s-test" (include "raftdb.fullname" .)) "labels" $pod.labels "annotations" $hook) }}
 spec:
   {{- include "raftdb.jobPod" . | nindent 2 }}
   containers:

@@ -3,14 +3,20 @@ import { describeWithHelm, render } from '../../support/helm/helm.js';
 
 /** Values that name something. Each variant adds those that the others exclude. */
 const common = [
-  ...['nameOverride', 'fullnameOverride', 'clusterDomain', 'priorityClassName', 'serviceAccount.name'],
+  ...['nameOverride', 'fullnameOverride', 'clusterDomain', 'priorityClassName', 'schedulerName', 'serviceAccount.name'],
   ...['image.repository', 'image.tag', 'jobs.image', 'ingress.className', 'ingress.hosts[0].host'],
+  ...['httpRoute.hostnames[0]', 'httpRoute.parentRefs[0].name', 'httpRoute.caConfigMap'],
   ...['tokens.existingSecret', 'tokens.rootKey', 'configFile.existingSecret', 'configFile.key'],
   ...['tracing.headersSecret', 'tracing.headersKey', 'backup.timeZone', 'backup.serviceAccountName'],
   ...['metrics.serviceMonitor.tokenSecret', 'metrics.serviceMonitor.tokenKey'],
 ];
 const features = {
-  ...{ 'ingress.enabled': true, 'backup.enabled': true, 'tracing.endpoint': 'http://collector' },
+  ...{
+    'ingress.enabled': true,
+    'httpRoute.enabled': true,
+    'backup.enabled': true,
+    'tracing.endpoint': 'http://collector',
+  },
   ...{ 'metrics.serviceMonitor.enabled': true, 'metrics.rules.enabled': true, 'metrics.dashboard.enabled': true },
 };
 const variants = {
@@ -51,7 +57,9 @@ describeWithHelm('a string that YAML would read as another type', () => {
 
   it('stays a string as a size or a path', () => {
     const flags = ['--set-string', 'storage.size=1073741824,backup.size=2000000000,ingress.paths[0]=/key/a #b'];
-    const text = JSON.stringify(render({ set: { ...features, 'ingress.hosts[0].host': 'kv' }, flags }));
+    const text = JSON.stringify(
+      render({ set: { ...features, 'httpRoute.enabled': false, 'ingress.hosts[0].host': 'kv' }, flags }),
+    );
     for (const part of ['"storage":"1073741824"', 'size=1Gi', '"storage":"2000000000"', '"path":"/key/a #b"']) {
       expect(text).toContain(part);
     }

@@ -105,7 +105,7 @@ describeWithHelm('while a release is restoring', () => {
     const open = all(objects, 'Service').filter(({ spec }) => selects(spec.selector, labels));
     expect(open.map(({ metadata }) => metadata.name)).toEqual(['raftdb-peers']);
     expect(one(objects, 'CronJob').spec).toMatchObject({ suspend: true });
-    expect(renderNotes(restoring)).toContain('--set restoring=false');
+    expect(renderNotes(restoring)).toContain('upgrade again without the value restoring');
   });
 
   it('the jobs connect to the pods', () => {

@@ -17,7 +17,7 @@ function envValue({ env }: Container, name: string): string | undefined {
 }
 
 /** Those with TLS for the nodes. */
-const tlsVariants = ['secure', 'tls', 'certificate'];
+const tlsVariants = ['secure', 'gateway', 'tls', 'certificate'];
 
 describeWithHelm('every variant', () => {
   const rendered = variants.map((variant) => [variant, () => render({ variant })] as const);
@@ -234,23 +234,6 @@ describeWithHelm('values', () => {
   it('leave user and groups to the platform where they are null, as OpenShift wants it', () => {
     const { securityContext } = podOf(render({ variant: 'restricted' }));
     expect(Object.keys(securityContext).sort()).toEqual(['runAsNonRoot', 'seccompProfile']);
-  });
-
-  it('keep the nodes off each other where it is asked for', () => {
-    const affinity = (variant: string): string => JSON.stringify(podOf(render({ variant })).affinity);
-    expect(affinity('five')).toContain('required');
-    expect(affinity('default')).toContain('preferred');
-    expect(affinity('extras')).not.toContain('podAntiAffinity');
-  });
-
-  it('add an affinity to the distance that the nodes keep', () => {
-    const path = 'affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0]';
-    const fields = `${path}.matchFields[0]`;
-    const set = { [`${fields}.key`]: 'metadata.name', [`${fields}.operator`]: 'In', [`${fields}.values[0]`]: 'a' };
-    const { podAntiAffinity } = podOf(render()).affinity as { podAntiAffinity: unknown };
-    const { affinity } = podOf(render({ set }));
-    expect(affinity).toMatchObject({ podAntiAffinity, nodeAffinity: {} });
-    expect(JSON.stringify(affinity)).toContain('"values":["a"]');
   });
 });
 

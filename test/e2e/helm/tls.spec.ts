@@ -146,7 +146,7 @@ describeWithHelm('a release that moves to TLS', () => {
 
   it('is told how to end that', () => {
     expect(renderNotes({ set: { ...set, 'tls.mode': 'accept' } })).toContain(
-      'helm upgrade raftdb ./helm --namespace data --reset-then-reuse-values --set tls.mode=require',
+      'set tls.mode to require in your values file',
     );
   });
 

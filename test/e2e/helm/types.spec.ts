@@ -19,6 +19,7 @@ const packages: Readonly<Record<string, string>> = {
   'policy/v1': 'kubernetes-models/policy/v1',
   'networking.k8s.io/v1': 'kubernetes-models/networking.k8s.io/v1',
   'cert-manager.io/v1': '@kubernetes-models/cert-manager/cert-manager.io/v1',
+  'gateway.networking.k8s.io/v1': '@kubernetes-models/gateway-api/gateway.networking.k8s.io/v1',
   'monitoring.coreos.com/v1': '@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1',
 };
 
@@ -56,7 +57,7 @@ function compile(files: Readonly<Record<string, string>>): string[] {
   }
 }
 
-describeWithHelm('the types of Kubernetes, of the Prometheus operator and of cert-manager', () => {
+describeWithHelm('the types of Kubernetes, the Gateway API, the Prometheus operator and cert-manager', () => {
   it('know every field of every object of every variant, and refuse a field that there is not', () => {
     const rendered = Object.fromEntries(variants.map((variant) => [`${variant}.ts`, program(render({ variant }))]));
     const nodes = one(render(), 'StatefulSet');

@@ -57,7 +57,7 @@ describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
     const certificate = { 'tls.certificate.enabled': true, 'tls.certificate.issuerName': 'ca' };
     const set = { ...certificate, ...monitored, 'tokens.existingSecret': 'tokens' };
     expect(render({ set, folder: reusing })).toEqual(render({ set }));
-    expect(refusal({ 'backup.enabled': true }, reusing)).toContain('use --reset-then-reuse-values');
+    expect(refusal({ 'backup.enabled': true }, reusing)).toContain('pass your values with --values');
   });
 
   it('goes on to let out everything where its Ingress does, until paths are named', () => {
@@ -70,6 +70,17 @@ describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
     expect(pathsOf(render({ folder: beside, set }))).toEqual(['a.example.com /', 'b.example.com /key']);
     const named = { ...set, 'ingress.paths[0]': '/key' };
     expect(pathsOf(render({ folder: beside, set: named }))).toEqual(['a.example.com /key', 'b.example.com /key']);
+  });
+});
+
+describeWithHelm('the path / of an Ingress', () => {
+  it.each(['ingress.paths[0]', 'ingress.hosts[0].paths[0]'])('closes when %s is deleted from the values', (path) => {
+    const set = { 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' };
+    const deployed = JSON.stringify(one(render({ set: { ...set, [path]: '/' } }), 'Ingress'));
+    const folder = chartWith(path.replace(/\W/g, ''), 'templates/_ingress.tpl', (text) =>
+      text.replace(/\(lookup .*\)/, `(fromJson ${JSON.stringify(deployed)})`),
+    );
+    expect(pathsOf(render({ folder, set }))).toEqual(['a.example.com /key']);
   });
 });
 

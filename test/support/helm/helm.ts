@@ -29,6 +29,8 @@ export interface Values {
   readonly variant?: string;
   /** Single values by their paths, as `--set` takes them. */
   readonly set?: Readonly<Record<string, string | number | boolean>>;
+  /** What a values file would contain. */
+  readonly file?: object;
   /** Another folder than that of the chart. */
   readonly folder?: string;
   /** Another release name than `raftdb`. */
@@ -82,12 +84,13 @@ export function refusal(set: NonNullable<Values['set']>, folder = chart): string
 }
 
 function run(
-  { variant, set = {}, folder = chart, release = 'raftdb', namespace = 'data', flags = [] }: Values,
+  { variant, file = {}, set = {}, folder = chart, release = 'raftdb', namespace = 'data', flags = [] }: Values,
   command = 'template',
 ): string {
   const files = variant === undefined ? [] : ['--values', `${chart}/ci/${variant}-values.yaml`];
   const single = Object.entries(set).flatMap(([path, value]) => ['--set', `${path}=${value}`]);
-  const args = [command, release, folder, '--namespace', namespace, ...files, ...single, ...flags];
+  const json = Object.entries(file).flatMap(([name, value]) => ['--set-json', `${name}=${JSON.stringify(value)}`]);
+  const args = [command, release, folder, '--namespace', namespace, ...files, ...json, ...single, ...flags];
   const key = JSON.stringify(args);
   const output =
     outputs.get(key) ?? execFileSync(helm ?? '', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });

@@ -72,6 +72,7 @@ export interface Volume {
 
 export interface PodSpec {
   readonly serviceAccountName?: string;
+  readonly schedulerName?: string;
   readonly automountServiceAccountToken: boolean;
   readonly terminationGracePeriodSeconds: number;
   readonly securityContext: Readonly<Record<string, unknown>>;
@@ -161,6 +162,18 @@ interface Kinds {
       }[];
     };
   };
+  readonly HTTPRoute: Manifest & {
+    readonly spec: {
+      readonly rules: readonly [
+        {
+          readonly matches: readonly { readonly path: { readonly value: string } }[];
+          readonly timeouts?: unknown;
+          readonly backendRefs: readonly [{ readonly name: string; readonly port: number }];
+        },
+      ];
+    };
+  };
+  readonly BackendTLSPolicy: Manifest & { readonly spec: unknown };
   readonly ServiceMonitor: Manifest & {
     readonly spec: {
       readonly selector: { readonly matchLabels: Labels };
