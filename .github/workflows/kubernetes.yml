@@ -14,8 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Version 0.6.0, from which the suite upgrades.
-  PREVIOUS_COMMIT: 98f06d74e3676b1ea722f03cf85b0fcf0c666735
+  # Version 0.7.0, from which the suite upgrades.
+  PREVIOUS_COMMIT: 9160f6f338dfdc8f682f03d4a74f17e9f1393200
 
 jobs:
   kind:
@@ -34,8 +34,6 @@ jobs:
       - name: Build the images of this commit and of the previous release
         run: |
           git worktree add --detach "$RUNNER_TEMP/previous" "$PREVIOUS_COMMIT"
-          # From Node.js 24.19 on, the SQLite driver of that release aborts.
-          sed -i -E 's/node:24[^ ]+/node:24.16.0-trixie-slim/' "$RUNNER_TEMP/previous/Dockerfile"
           docker build --tag raftdb:current .
           docker build --tag raftdb:previous "$RUNNER_TEMP/previous"
       - name: Start the cluster

@@ -26,11 +26,15 @@ export function blocksOf(file: string, { language, heading = '' }: { language: s
   return [...blocks].map(([, code = '']) => code.trimEnd());
 }
 
+/** The text directly under a heading of any level. */
+export function textUnder(file: string, heading: string): string {
+  const sections = readPage(file).split(/^##+ /m);
+  return sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';
+}
+
 /** The steps directly under a heading of any level. @throws if there are none. */
 export function stepsOf(file: string, heading: string): Step[] {
-  const sections = readPage(file).split(/^##+ /m);
-  const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';
-  const found = [...section.matchAll(/^```sh\n(.*?)\n```$(?:\n\n```text\n(.*?)\n```$)?/gms)];
+  const found = [...textUnder(file, heading).matchAll(/^```sh\n(.*?)\n```$(?:\n\n```text\n(.*?)\n```$)?/gms)];
   assert.ok(found.length > 0, `${file} has no commands under "${heading}"`);
   return found.map(([, script = '', output = '']) => ({ script, output }));
 }

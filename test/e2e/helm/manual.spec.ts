@@ -1,58 +1,66 @@
-import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { at } from '../../../src/lib/assert.js';
-import { blocksOf, commandsOf } from '../../support/documented-commands.js';
+import { commandsOf } from '../../support/documented-commands.js';
 import { describeWithHelm, render } from '../../support/helm/helm.js';
 import { one, pathsOf } from '../../support/helm/manifests.js';
-import { manual } from '../../tools/kubernetes/manual.js';
+import type { Manifest } from '../../support/helm/manifests.js';
+import { manual, valuesIn } from '../../tools/kubernetes/manual.js';
+import { apply, merged } from '../../tools/kubernetes/values.js';
 
-const env = { PATH: process.env.PATH, REPOSITORY: 'example.com/raftdb', TAG: 'next', TICKET: 'raftdb-0:2:9:ab' };
+const heredoc = at(manual('kubernetes#Install'), 0).split('\n').slice(1, -1).join('\n');
+const installed: unknown = parse(heredoc.replace('$REPOSITORY', 'example.com/raftdb').replace('$TAG', '0.8.0'));
 
-/** The values that a command of helm gives by `--set`, as a shell reads it. */
-function valuesOf(command: string): Record<string, string> {
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8', env }).split('\n');
-  const given = words.filter((_, index) => words[index - 1]?.startsWith('--set') === true);
-  return Object.fromEntries(given.map((word) => [word.replace(/=.*/, ''), word.replace(/^[^=]*=/, '')]));
+/** The installation of the manual, after further edits. */
+function renderWith(...edits: readonly object[]): Manifest[] {
+  return render({ file: edits.reduce(merged, installed) as object });
 }
 
-/** The flags that stand for a file of values. */
-function flagsOf(file: string): string[] {
-  const values = Object.entries(parse(file) as object);
-  return values.flatMap(([name, value]) => ['--set-json', `${name}=${JSON.stringify(value)}`]);
-}
-
-/** `npm run test:kubernetes` runs them, except for those that need an Ingress controller or Prometheus. */
-describeWithHelm("the manual's commands for Kubernetes", () => {
-  const installed = at(manual('kubernetes#Install'), 0).split('\n').slice(1, -1).join('\n');
-
-  it('have values that the chart accepts, and every upgrade keeps the earlier ones', () => {
-    const commands =
-      readdirSync('docs/operations')
-        .flatMap((page) => commandsOf(`docs/operations/${page}`))
-        .join('\n')
-        .replaceAll('=backup.pub', `=age1${'q'.repeat(58)}`)
-        .replace(/\\\n/g, '')
-        .match(/^helm (install|upgrade) .*/gm) ?? [];
-    expect(commands.length).toBeGreaterThan(15);
-    for (const command of commands) {
-      expect(command).toMatch(/^helm install .* --values | --reset-then-reuse-values /);
-      expect(() => render({ flags: flagsOf(installed), set: valuesOf(command) })).not.toThrow();
-    }
+/** `npm run test:kubernetes` runs these procedures, except for those that need a controller or Prometheus. */
+describeWithHelm('the manual for Kubernetes', () => {
+  it('changes a release by one command, with flags only for passing states', () => {
+    const pages = ['docs/operations', 'docs/guides'].flatMap((folder) =>
+      readdirSync(folder).map((page) => `${folder}/${page}`),
+    );
+    const commands = pages.flatMap(
+      (page) =>
+        commandsOf(page)
+          .join('\n')
+          .match(/^helm (install|upgrade) .*/gm) ?? [],
+    );
+    expect(apply).toBe('helm upgrade --install raftdb ./helm --values raftdb-values.yaml --wait');
+    expect(new Set(commands)).toEqual(
+      new Set([
+        apply,
+        apply.replace('--wait', '--no-hooks'),
+        `${apply} --set recovery="$TICKET"`,
+        `${apply} --set restoring=true`,
+      ]),
+    );
   });
 
-  it('install a secured cluster, whose access can be changed as shown', () => {
-    for (const file of [installed, ...blocksOf('docs/operations/kubernetes.md', { language: 'yaml' })]) {
-      expect(one(render({ flags: flagsOf(file) }), 'Job', 'raftdb-access')).toBeDefined();
-    }
+  it('installs secured nodes that stay apart and are not evicted for their memory', () => {
+    const { affinity, containers } = one(renderWith(), 'StatefulSet').spec.template.spec;
+    expect(affinity).toHaveProperty('podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution');
+    expect(containers[0]).toMatchObject({ resources: { requests: { memory: '1Gi' }, limits: { memory: '1Gi' } } });
+    expect(one(renderWith(), 'Job', 'raftdb-access')).toBeDefined();
   });
 
-  it('expose only keys without tokens, and add monitoring', () => {
-    const commands = [...manual('kubernetes-platforms#External access'), ...manual('observability#On Kubernetes')];
-    const objects = render({ set: valuesOf(commands.join(' ')) });
-    expect(pathsOf(objects)).toEqual(['kv.example.com /key']);
-    expect(objects.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['ServiceMonitor', 'PrometheusRule']));
-    expect(one(objects, 'ConfigMap', 'raftdb-dashboard')).toBeDefined();
+  it.each([
+    ['kubernetes#Change access', '--jwt-issuers=.*sso.example.com'],
+    ['kubernetes#Without security', '--tls-mode=accept'],
+    ['kubernetes-platforms#Gateway API', '"HTTPRoute"'],
+    ['kubernetes-platforms#Gateway API', '"BackendTLSPolicy"'],
+    ['observability#On Kubernetes', '"ServiceMonitor"'],
+    ['observability#On Kubernetes', '"PrometheusRule"'],
+    ['observability#On Kubernetes', '"raftdb-dashboard"'],
+  ] as const)('shows values in %s that give %s', (section, pattern) => {
+    expect(JSON.stringify(renderWith())).not.toMatch(new RegExp(pattern));
+    expect(JSON.stringify(renderWith(valuesIn(section)))).toMatch(new RegExp(pattern));
+  });
+
+  it('exposes only keys without tokens', () => {
+    expect(pathsOf(render({ file: valuesIn('kubernetes-platforms#Ingress') }))).toEqual(['kv.example.com /key']);
   });
 });

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { parseDocument } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { splitImage } from './options.js';
 import type { Options } from './options.js';
 
@@ -25,7 +25,7 @@ export interface Outcome {
 /** A shell whose kubectl and helm know one context only, set to a new namespace under Pod Security "restricted". */
 export class Namespace {
   readonly name: string;
-  /** The working directory, with the chart in ./helm and a transcript of all commands. */
+  /** The working directory, with the chart in ./helm, the examples, a values file that names the image, and a transcript. */
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
 
@@ -38,13 +38,17 @@ export class Namespace {
     // These would point helm at another cluster or namespace.
     const inherited = Object.entries(process.env).filter(([name]) => !/^HELM_(KUBE|NAMESPACE)/.test(name));
     const KUBECONFIG = join(this.folder, 'kubeconfig');
-    this.env = { ...Object.fromEntries(inherited), ...splitImage(options.image), KUBECONFIG };
+    this.env = { ...Object.fromEntries(inherited), ...splitImage(options.image), NAMESPACE: this.name, KUBECONFIG };
   }
 
   async create(): Promise<void> {
     const view = ['config', 'view', '--minify', '--flatten', `--context=${this.options.context}`];
     this.write('kubeconfig', (await promisify(execFile)('kubectl', view)).stdout);
     this.copyChart(fileURLToPath(new URL('../../../helm', import.meta.url)), 'helm');
+    cpSync(new URL('../../../examples/kubernetes', import.meta.url), join(this.folder, 'examples/kubernetes'), {
+      recursive: true,
+    });
+    this.write('raftdb-values.yaml', stringify({ image: { repository: this.env.REPOSITORY, tag: this.env.TAG } }));
     await this.run(
       `kubectl config set-context --current --namespace ${this.name}`,
       `kubectl create namespace ${this.name}`,
@@ -59,6 +63,10 @@ export class Namespace {
     const values = parseDocument(readFileSync(join(source, 'values.yaml'), 'utf8'));
     values.setIn(['resources', 'requests', 'cpu'], '100m');
     this.write(`${name}/values.yaml`, values.toString());
+  }
+
+  read(file: string): string {
+    return readFileSync(join(this.folder, file), 'utf8');
   }
 
   write(file: string, content: string): void {

@@ -16,7 +16,7 @@ export const usage = `Usage: npm run test:kubernetes -- --context NAME --image N
   --jobs COUNT               scenarios that run at the same time (default: one per core, at most 3)
   --keep                     keep the namespace of a failed scenario
 
-Needs kubectl, helm, bash, openssl and psql on the PATH, Postgres, and SeaweedFS (weed on the PATH, or WEED).`;
+Needs kubectl, helm, bash, age, curl, openssl and psql on the PATH, Postgres, and SeaweedFS (weed on the PATH, or WEED).`;
 
 export interface Options {
   readonly context: string;

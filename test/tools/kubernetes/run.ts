@@ -5,6 +5,7 @@ import type { Options } from './options.js';
 import type { Scenario } from './scenario.js';
 import { fullStore, s3Backups } from './scenarios/backups.js';
 import { frozenDns } from './scenarios/dns.js';
+import { encryption } from './scenarios/encryption.js';
 import { frozenPod } from './scenarios/freeze.js';
 import { identity } from './scenarios/identity.js';
 import { crashingPods, installation, kills, postgres } from './scenarios/lifecycle.js';
@@ -13,16 +14,19 @@ import { foreignObjects, secureUpgrade } from './scenarios/ownership.js';
 import { lostQuorum, lostVolume } from './scenarios/recovery.js';
 import { scale, upgrade } from './scenarios/rollouts.js';
 import { security } from './scenarios/security.js';
+import { sidecar } from './scenarios/sidecar.js';
 import { Steps } from './steps.js';
 import { Writer } from './writer/writer.js';
 
 /** The longest first. */
 const scenarios = [
   identity,
+  encryption,
   secureUpgrade,
   foreignObjects,
   security,
   upgrade,
+  sidecar,
   scale,
   lostQuorum,
   lostVolume,

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { follow } from './manual.js';
+import { follow, manual } from './manual.js';
 import type { Namespace } from './namespace.js';
+import { splitImage } from './options.js';
 import type { Options } from './options.js';
 import type { Steps } from './steps.js';
+import { apply, change, edit } from './values.js';
 import type { Writer } from './writer/writer.js';
 
 export interface Context {
@@ -23,29 +25,47 @@ export interface Scenario {
   run(context: Context): Promise<void>;
 }
 
-export const helmInstall =
-  'helm install raftdb ./helm --set image.repository="$REPOSITORY" --set-string image.tag="$TAG"';
-export const helmUpgrade = 'helm upgrade raftdb ./helm --reset-then-reuse-values';
 export const raftctl = 'kubectl exec raftdb-0 -- raftctl';
 export const nodePods = 'pods --selector app.kubernetes.io/component=node';
 /** In a shell in a pod, expands to the process id of the node. */
 export const nodePid = '$(grep -l "dist/mai[n]" /proc/[0-9]*/cmdline | cut -d / -f 3)';
 
 /** Installs the chart without security, and starts the writer. */
-export async function install({ shell, writer }: Context, command = `${helmInstall} --wait`): Promise<void> {
-  await shell.run(command);
+export async function install({ shell, writer }: Context, values: object = {}): Promise<void> {
+  await change(shell, values);
   await writer.connect();
   await writer.check();
 }
 
+/** Writes the manual's values file, with the change that it names for a single machine. */
+export async function writeSecuredValues(shell: Namespace): Promise<void> {
+  await shell.run(...manual('kubernetes#Install'));
+  edit(shell, { podAntiAffinity: 'soft' });
+}
+
+/** Installs the chart as the manual does. */
+export async function followInstallation(shell: Namespace, values: object = {}): Promise<void> {
+  await writeSecuredValues(shell);
+  edit(shell, values);
+  await follow(shell, 'kubernetes#Install', [1]);
+}
+
+/** Installs the previous release from the values file. The flags name its image, so the file still names the current one. */
+export async function installPrevious({ shell, options }: Context, flags = ''): Promise<void> {
+  const { REPOSITORY, TAG } = splitImage(options['previous-image']);
+  assert.equal(REPOSITORY, shell.env.REPOSITORY, 'the two images may differ only in their tags');
+  shell.copyChart(options['previous-chart'], 'previous');
+  await shell.run(`${apply.replace('./helm', './previous')} --set-string image.tag=${TAG} ${flags}`);
+}
+
 /** Installs the chart as the manual does, and starts the writer. */
-export async function installSecured(context: Context): Promise<void> {
-  await follow(context.shell, 'kubernetes#Install');
+export async function installSecured(context: Context, values: object = {}): Promise<void> {
+  await followInstallation(context.shell, values);
   await connectSecurely(context);
   await context.writer.check();
 }
 
-/** Starts the writer at a release with `secure=true`. */
+/** Starts the writer at a release with `secure`. */
 export async function connectSecurely({ shell, writer }: Pick<Context, 'shell' | 'writer'>): Promise<void> {
   await writer.connect({
     endpoints: 'https://raftdb:8091',
@@ -93,6 +113,11 @@ export async function shareProcesses(shell: Namespace): Promise<void> {
   const patch = JSON.stringify({ spec: { template: { spec: { shareProcessNamespace: true } } } });
   await shell.run(`kubectl patch statefulset raftdb --patch '${patch}'`, `kubectl delete ${nodePods}`);
   await untilReady(shell, 3);
+}
+
+export async function expectImage(shell: Namespace, image: string): Promise<void> {
+  const images = await shell.run(`kubectl get ${nodePods} --output jsonpath='{.items[*].spec.containers[0].image}'`);
+  assert.deepEqual(images.split(' '), [image, image, image]);
 }
 
 /** Changes when a pod is replaced or its container restarts. */

@@ -3,11 +3,14 @@ import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { bucket, startSeaweed } from '../../../support/seaweed.js';
 import { at } from '../../../../src/lib/assert.js';
 import { expose } from '../expose.js';
-import { follow, manual } from '../manual.js';
-import { helmInstall, incarnationOf, install, installSecured, raftctl } from '../scenario.js';
+import { follow, manual, valuesIn } from '../manual.js';
+import type { Namespace } from '../namespace.js';
+import { incarnationOf, install, installSecured, raftctl } from '../scenario.js';
 import type { Context, Scenario } from '../scenario.js';
+import { apply, change } from '../values.js';
 
-export const enableBackups = [...manual('backups#Create a key'), ...manual('backups#Back up on Kubernetes', 1)];
+/** Creates the job, waits for it, prints its log, and deletes it. */
+export const backUp = manual('backups#Back up on Kubernetes', 1);
 
 /** Creates the secret and the job, waits for the job, prints its log, and deletes both. */
 export const restore = manual('backups#Restore on Kubernetes');
@@ -18,16 +21,16 @@ export const s3Backups: Scenario = {
   async run(context) {
     const { shell, steps } = context;
     const s3 = await provideS3(context);
-    await install(context, `${helmInstall} --set backup.keep=2 --wait`);
+    await install(context, { backup: { keep: 2 } });
     await steps.planned('enable backups; nothing to restore yet', async () => {
-      await shell.run(...enableBackups, ...restore.slice(0, 2));
+      await enableBackups(shell);
+      await shell.run(...restore.slice(0, 2));
       await shell.until('kubectl logs job/raftdb-restore', /no backup/i);
       await shell.run(`${at(restore, restore.length - 1)} --cascade=foreground`);
     });
     await shell.run(`${raftctl} put shops/berlin open`);
-    const backUp = manual('backups#Back up on Kubernetes', 2);
     const keptCount = await steps.planned('back up to S3 twice', async () => {
-      await follow(shell, 'backups#Back up on Kubernetes', [2]);
+      await follow(shell, 'backups#Back up on Kubernetes', [1]);
       await shell.run(...backUp);
     });
     await steps.planned('a third backup evicts the first', async () => {
@@ -45,12 +48,7 @@ export const s3Backups: Scenario = {
       assert.equal(await shell.run(`${raftctl} get shops/berlin`), 'open');
     });
     await steps.disaster('restore all keys into a new release', keptCount, async () => {
-      await shell.run(
-        'helm get values raftdb --output yaml > saved.yaml',
-        'helm uninstall raftdb',
-        'kubectl delete pvc --all',
-      );
-      await shell.run(`${helmInstall} --values saved.yaml --wait`, ...restore);
+      await shell.run('helm uninstall raftdb', 'kubectl delete pvc --all', apply, ...restore);
     });
   },
 };
@@ -62,7 +60,7 @@ export const fullStore: Scenario = {
   async run(context) {
     const { shell, steps, writer } = context;
     await installSecured(context);
-    await shell.run(...enableBackups.map((command) => command.replace(/ --set backup\.s3\S+/g, '')));
+    await enableBackups(shell);
     const before = await incarnationOf(shell);
     const count = async (): Promise<number> => Number(await shell.run(`${raftctl} ls fill/ | wc -l`));
     const keptCount = await steps.fault('fill until refused, then make room', async () => {
@@ -71,9 +69,7 @@ export const fullStore: Scenario = {
       await shell.run(`${raftctl} del --prefix fill/50`);
     });
     const filled = await count();
-    await steps.planned(`back up ${filled} values of 500 kB to a volume`, () =>
-      shell.run(...manual('backups#Back up on Kubernetes', 2)),
-    );
+    await steps.planned(`back up ${filled} values of 500 kB to a volume`, () => shell.run(...backUp));
     await steps.planned('delete them', () => shell.run(`${raftctl} del --prefix fill/`));
     await steps.disaster('restore them', keptCount, async () => {
       await shell.run(...restore);
@@ -82,6 +78,14 @@ export const fullStore: Scenario = {
     assert.equal(await incarnationOf(shell), before, 'a node was restarted');
   },
 };
+
+/** Backups go to the server of {@link provideS3}, or without one to a volume. */
+export async function enableBackups(shell: Namespace): Promise<void> {
+  const recipient = await shell.run(...manual('backups#Create a key'), 'cat backup.pub');
+  const endpoint = shell.env.S3_ENDPOINT;
+  const s3 = endpoint === undefined ? undefined : { endpoint };
+  await change(shell, valuesIn('backups#Back up on Kubernetes'), { backup: { recipients: [recipient], s3 } });
+}
 
 /** Starts an S3 server that pods can reach, and creates the secret with its credentials. */
 export async function provideS3(context: Context): ReturnType<typeof startSeaweed> {

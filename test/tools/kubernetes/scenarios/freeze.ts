@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ttlSeconds } from '../../../support/failover/traffic.js';
+import { manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import {
-  expectVoters,
-  helmInstall,
-  incarnationOf,
-  leaderOf,
-  nodePid,
-  shareProcesses,
-  untilReady,
-} from '../scenario.js';
+import { expectVoters, incarnationOf, leaderOf, nodePid, shareProcesses, untilReady } from '../scenario.js';
 import type { Context, Scenario } from '../scenario.js';
+import { change } from '../values.js';
 import { writeCertificate } from './security.js';
 
 const freezeMs = 120_000;
@@ -20,7 +14,7 @@ const eventMsMax = 10_000;
 const aftermathMs = (ttlSeconds + 5) * 1000;
 
 /** By default the kubelet restarts a frozen container after about a minute. The readiness probe keeps its defaults. */
-const patientLiveness = '--set probes.liveness.failureThreshold=60';
+const patientLiveness = { probes: { liveness: { failureThreshold: 60 } } };
 
 export const frozenPod: Scenario = {
   name: 'frozen-pod',
@@ -28,10 +22,8 @@ export const frozenPod: Scenario = {
   async run(context) {
     const { shell, steps, writer } = context;
     const connection = { endpoints: 'https://raftdb:8091', tls: { ca: await writeCertificate(shell) } };
-    await shell.run(
-      'kubectl create secret generic raftdb-tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt',
-      `${helmInstall} --set tls.existingSecret=raftdb-tls ${patientLiveness} --wait`,
-    );
+    await shell.run(...manual('tls#On Kubernetes'));
+    await change(shell, { tls: { existingSecret: 'raftdb-tls' } }, patientLiveness);
     await shareProcesses(shell);
     await shell.run('kubectl rollout status statefulset/raftdb --timeout=3m');
     await untilServing(shell, 3);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { follow, manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import { connectSecurely, helmUpgrade, incarnationOf, raftctl, untilReady } from '../scenario.js';
+import { connectSecurely, followInstallation, incarnationOf, raftctl, untilReady } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
+import { change, edit } from '../values.js';
 
 const inShop = 'kubectl exec shop --';
 const generated = `kubectl get secret/raftdb-ca secret/raftdb-root-token configmap/raftdb-ca --output jsonpath='{..data}' | sha256sum`;
@@ -22,16 +22,14 @@ export const identity: Scenario = {
       assert.match(await shell.refused(`${inShop} raftctl ${usualToken} get shop/greeting`), /another audience/);
       await shell.refused('kubectl get role raftdb-secrets-hook');
       await shell.run('helm test raftdb');
+      await expectReachable(shell);
       await connectSecurely({ shell, writer });
     });
     const holder = await startWork(shell);
     await steps.planned('change access, renew the certificate, roll back', async () => {
       const before = [await shell.run(generated), await incarnationOf(shell)];
-      await shell.run(
-        `sed -i 's|write: \\[|&flags/, |' raftdb-values.yaml`,
-        ...manual('kubernetes#Change access'),
-        `${inShop} raftctl put flags/a 1`,
-      );
+      edit(shell, { access: [{ serviceAccount: 'shop', write: ['flags/', 'shop/'] }] });
+      await shell.run(...manual('kubernetes#Change access'), `${inShop} raftctl put flags/a 1`);
       await shell.run(...manual('kubernetes#Generated secrets'), 'helm rollback raftdb 1');
       await shell.until('kubectl logs raftdb-0', /is renewed/);
       assert.match(await shell.refused(`${inShop} raftctl put flags/a 2`), /does not allow/);
@@ -50,8 +48,8 @@ export const identity: Scenario = {
       await shell.run(`${inShop} raftctl put shop/greeting again`);
       await shell.until(`${inShop} cat /tmp/watch`, /again/);
     });
-    await steps.planned('the pod is refused once its entry is removed', async () => {
-      await shell.run(`${helmUpgrade} --set-json 'access=[]'`);
+    await steps.planned('the pod is refused once access is deleted', async () => {
+      await change(shell, { access: undefined });
       assert.match(await shell.refused(`${inShop} raftctl put shop/greeting late`), /no token is bound/);
       await shell.until(`${inShop} cat /tmp/lock`, /revoked/);
     });
@@ -60,14 +58,25 @@ export const identity: Scenario = {
 
 /** Installs a secured cluster, and the pod `shop`, which authenticates as its service account. */
 export async function installWithShop(shell: Namespace): Promise<void> {
-  cpSync(new URL('../../../../examples/kubernetes', import.meta.url), join(shell.folder, 'examples/kubernetes'), {
-    recursive: true,
-  });
-  shell.env.NAMESPACE = shell.name;
-  await follow(shell, 'kubernetes#Install');
+  await followInstallation(shell);
   await follow(shell, 'kubernetes#Connect an application');
   await shell.until(`${raftctl} get shop/greeting`, /hello/);
   await untilReady(shell, 3);
+}
+
+/** The API, the console and the explorer respond on a forwarded port. */
+async function expectReachable(shell: Namespace): Promise<void> {
+  const section = 'kubernetes#Reach the API and the console';
+  const forwarding = shell.start(`exec ${manual(section).join('')}`);
+  try {
+    await Promise.race([once(forwarding.stdout, 'data'), once(forwarding, 'exit')]);
+    assert.equal(await shell.run(manual(section, 1).join(' && ')), '{"shop/greeting":"hello"}');
+    for (const page of ['ui', 'docs']) {
+      assert.match(await shell.run(`curl --fail --location --cacert ca.crt https://localhost:8091/${page}`), /<html/);
+    }
+  } finally {
+    forwarding.kill();
+  }
 }
 
 /** Leaves a lock and a watch running in the pod. */

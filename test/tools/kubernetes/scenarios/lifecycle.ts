@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
 import { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import { expose } from '../expose.js';
-import { follow, manual } from '../manual.js';
+import { follow, manual, valuesIn } from '../manual.js';
 import {
-  connectSecurely,
   eviction,
   expectRefusal,
   expectVoters,
-  helmInstall,
-  helmUpgrade,
   incarnationOf,
   install,
+  installSecured,
   leaderOf,
   nodePid,
   nodePods,
@@ -19,12 +17,32 @@ import {
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
+import { apply, applyWithoutWaiting, change, edit } from '../values.js';
+
+const awayFromPostgres = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'postgres' } } };
+
+/** Only an API server shows that these fit together with the chart's own fields. */
+const customization = {
+  affinity: {
+    podAntiAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: awayFromPostgres }],
+    },
+  },
+  topologySpreadConstraints: [
+    { maxSkew: 2, topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'ScheduleAnyway' },
+  ],
+  schedulerName: 'default-scheduler',
+  commonAnnotations: { 'example.com/owner': 'platform' },
+  podSecurityContext: { seLinuxOptions: { level: 's0:c123,c456' } },
+  service: { type: 'NodePort', nodePort: 30091 },
+  extraObjects: [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'extra' } }],
+};
 
 export const installation: Scenario = {
   name: 'install',
   async run({ shell, writer, steps }) {
     await steps.planned('install and helm test', async () => {
-      await shell.run(helmInstall, 'helm test raftdb --logs', `${raftctl} status`);
+      await shell.run(applyWithoutWaiting, 'helm test raftdb --logs', `${raftctl} status`);
       await untilReady(shell, 3);
       await writer.connect();
       assert.doesNotMatch(await shell.run('kubectl logs raftdb-0'), /is not used/);
@@ -39,12 +57,20 @@ export const installation: Scenario = {
     });
     await steps.planned('resize volumes; immutable changes are refused', async () => {
       const before = await incarnationOf(shell);
-      await expectRefusal(shell, `${helmUpgrade} --set replicaCount=5 --set storage.size=16Gi`, /Resize volumes/);
+      edit(shell, valuesIn('kubernetes-operations#Resize volumes'));
+      await expectRefusal(shell, `${apply} --set replicaCount=5`, /Resize volumes/);
       await shell.run(...manual('kubernetes-operations#Resize volumes'));
       // A rollback renders nothing, so this is the guard without `lookup`.
       await expectRefusal(shell, 'helm rollback raftdb', /Storage cannot change/);
-      await shell.run('helm rollback raftdb 2', helmUpgrade);
+      await shell.run('helm rollback raftdb 2', apply);
       assert.equal(await incarnationOf(shell), before);
+    });
+    await steps.planned('customize the objects, and delete an extra one', async () => {
+      await change(shell, customization);
+      const service = `kubectl get service raftdb --output jsonpath='{..nodePort} {..annotations.example\\.com/owner}'`;
+      assert.equal(await shell.run('helm test raftdb', 'kubectl get configmap extra', service), '30091 platform');
+      await change(shell, { extraObjects: undefined });
+      assert.match(await shell.refused('kubectl get configmap extra'), /not found/);
     });
   },
 };
@@ -75,19 +101,20 @@ export const crashingPods: Scenario = {
   name: 'crashing-pods',
   async run({ shell, writer, steps }) {
     await steps.fault('a broken image is refused; OOM kills are repaired', async () => {
-      await shell.refused(`${helmInstall} --set-string image.tag=missing --set image.pullPolicy=Never --timeout 5s`);
+      await shell.refused(`${apply} --set-string image.tag=missing --set image.pullPolicy=Never --timeout 5s`);
       assert.equal(await shell.run('kubectl get statefulsets --output name'), '');
-      const starved = '--set resources.limits.memory=32Mi --set resources.requests.memory=32Mi';
-      await shell.run(`${helmInstall.replace('install', 'upgrade --install')} ${starved}`);
+      edit(shell, { resources: { requests: { memory: '32Mi' }, limits: { memory: '32Mi' } } });
+      await shell.run(applyWithoutWaiting);
       await shell.until(`kubectl get ${nodePods} --output jsonpath='{..restartCount}'`, /^[1-9] [1-9] [1-9]$/);
+      edit(shell, valuesIn('kubernetes-operations#Memory'));
       await shell.run(...manual('recovery-kubernetes#Crashing pods'));
       await writer.connect();
       await expectVoters(shell, 3);
     });
     await steps.planned('roll back an upgrade whose first pod crashes', async () => {
-      await shell.run(`${helmUpgrade} --set 'extraArgs={--no-such-flag}'`);
+      await shell.run(`${applyWithoutWaiting} --set 'extraArgs={--no-such-flag}'`);
       await shell.until('kubectl logs raftdb-2', /no-such-flag/);
-      await shell.run(...manual('kubernetes-operations#Upgrade', 1));
+      await shell.run(...manual('kubernetes-operations#Upgrade'));
       await untilReady(shell, 3);
     });
   },
@@ -104,15 +131,15 @@ export const postgres: Scenario = {
     shell.env.POSTGRES_PASSWORD = url.password;
     url.password = '';
     shell.env.POSTGRES_URL = url.href;
-    shell.env.NAMESPACE = shell.name;
-    await shell.run(...manual('kubernetes#Install').slice(0, 1), ...manual('postgres#On Kubernetes'));
-    await connectSecurely(context);
+    await shell.run(...manual('postgres#On Kubernetes'));
+    await installSecured(context, valuesIn('postgres#On Kubernetes'));
     await steps.planned('raise the memory, and the quota with it', async () => {
       const quota = async (): Promise<number> =>
         (JSON.parse(await shell.run(`${raftctl} status --output json`)) as { quota: { limitBytes: number } }).quota
           .limitBytes;
       const before = await quota();
-      await shell.run(...manual('kubernetes-operations#Memory'), 'helm test raftdb');
+      await change(shell, valuesIn('kubernetes-operations#Memory'));
+      await shell.run('helm test raftdb');
       assert.ok((await quota()) > before, 'the quota has not risen');
       assert.equal(await shell.run('kubectl get pvc --output name'), '');
     });

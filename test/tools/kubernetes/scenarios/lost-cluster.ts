@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { bundleApplication, runDrill } from '../../../support/drill/drill.js';
 import { follow, manual } from '../manual.js';
-import { expectVoters, generatedCa, raftctl } from '../scenario.js';
+import { expectVoters, followInstallation, generatedCa, raftctl } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
-import { enableBackups, provideS3, restore } from './backups.js';
+import { backUp, enableBackups, provideS3, restore } from './backups.js';
 
 const inPod = 'kubectl exec --stdin writer --';
 const decryptSecrets = 'age --decrypt --identity backup.key secrets.json.age';
@@ -17,10 +17,10 @@ export const lostCluster: Scenario = {
     const { shell, defer, print } = context;
     await provideS3(context);
     await bundleApplication(join(shell.folder, 'application.mjs'));
+    await followInstallation(shell);
+    await enableBackups(shell);
     await shell.run(
       `${inPod} sh -c 'cat > /tmp/application.mjs' < application.mjs`,
-      ...manual('kubernetes#Install'),
-      ...enableBackups,
       ...manual('backups#Save the secrets of a release'),
     );
     // A rehearsal creates the secrets in another namespace.
@@ -42,7 +42,7 @@ export const lostCluster: Scenario = {
         return child;
       },
       raftctl: (args) => shell.run(`${raftctl} ${args}`),
-      backUp: () => shell.run(...manual('backups#Back up on Kubernetes', 2)),
+      backUp: () => shell.run(...backUp),
       restore: () => shell.run(...restore),
       destroy: () =>
         shell.run(
@@ -53,7 +53,7 @@ export const lostCluster: Scenario = {
       rebuild: async (flags) => {
         shell.write('flags.yaml', flags);
         await follow(shell, 'recovery-kubernetes#A lost cluster', [0, 1, 2, 3]);
-        await follow(shell, 'backups#Back up on Kubernetes', [2]);
+        await follow(shell, 'backups#Back up on Kubernetes', [1]);
       },
     });
     await expectVoters(shell, 3);

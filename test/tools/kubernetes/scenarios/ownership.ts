@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import { splitImage } from '../options.js';
-import { expectVoters, helmInstall, helmUpgrade, incarnationOf, raftctl, untilReady } from '../scenario.js';
+import { expectVoters, incarnationOf, installPrevious, raftctl, untilReady } from '../scenario.js';
 import type { Context, Scenario } from '../scenario.js';
+import { apply, change, edit } from '../values.js';
 import { writeCertificate } from './security.js';
 
 const shop = { serviceAccount: 'shop', write: ['shop/'] };
 const former = { serviceAccount: 'former', write: ['former/'] };
-const secure = `--set secure=true --set-json 'access=${JSON.stringify([shop, former])}'`;
+const secure = { secure: true, access: [shop, former] };
 const credentials = 'secret/raftdb-ca secret/raftdb-root-token configmap/raftdb-ca';
 
 export const foreignObjects: Scenario = {
@@ -21,20 +21,18 @@ export const foreignObjects: Scenario = {
       'kubectl create serviceaccount raftdb-secrets',
     );
     const expectUntouched = await remember(shell, 'secret/raftdb-tls serviceaccount/raftdb-secrets');
-    const installBeside = `${helmInstall} ${secure} --set tls.secretName=raftdb-nodes --wait`;
+    edit(shell, secure);
     await steps.planned('a name in use is refused; another one works', async () => {
       await expectCollisionsRefused(shell);
-      await shell.run(installBeside.replace('install', 'upgrade --install'));
+      await change(shell, { tls: { secretName: 'raftdb-nodes' } });
       await connect(context);
       await expectUntouched();
     });
-    await reinstall(context, installBeside, 'raftdb-nodes');
+    await reinstall(context, 'raftdb-nodes');
     await expectUntouched();
     await steps.planned('move to the default name beside an Ingress secret', async () => {
-      await shell.run(
-        `${helmUpgrade} --set tls.secretName= --set 'ingress.tls[0].secretName=raftdb-tls' --wait`,
-        'kubectl get secret raftdb-node-tls',
-      );
+      await change(shell, { tls: undefined, ingress: { tls: [{ secretName: 'raftdb-tls' }] } });
+      await shell.run('kubectl get secret raftdb-node-tls');
       await expectUntouched();
     });
   },
@@ -44,22 +42,15 @@ export const secureUpgrade: Scenario = {
   name: 'secure-upgrade',
   needs: ['previous-image', 'previous-chart'],
   async run(context) {
-    const { shell, steps, options } = context;
-    const { REPOSITORY, TAG } = splitImage(options['previous-image']);
-    assert.equal(REPOSITORY, shell.env.REPOSITORY, 'the two images may differ only in their tags');
-    shell.copyChart(options['previous-chart'], 'previous');
-    await shell.run(`${helmInstall.replace('./helm', './previous').replace('$TAG', TAG)} ${secure} --wait`);
+    const { shell, steps } = context;
+    edit(shell, secure);
+    await installPrevious(context);
     await connect(context);
     const expectCredentialsKept = await remember(shell, credentials);
     await steps.planned('upgrade a secure release', async () => {
       const tokens = await tokenIds(shell);
       const expectCertificateKept = await remember(shell, 'secret/raftdb-tls');
-      await shell.run(
-        ...manual('kubernetes-operations#Upgrade'),
-        'helm test raftdb',
-        writeAs(shell, 'shop'),
-        writeAs(shell, 'former'),
-      );
+      await shell.run(apply, 'helm test raftdb', writeAs(shell, 'shop'), writeAs(shell, 'former'));
       await expectCertificateKept();
       assert.equal(await tokenIds(shell), tokens);
     });
@@ -67,12 +58,13 @@ export const secureUpgrade: Scenario = {
       await shell.run(...manual('kubernetes#Generated secrets'));
       await shell.until('kubectl logs raftdb-0', /is renewed/);
     });
-    await reinstall(context, `${helmInstall} ${secure} --wait`, 'raftdb-tls');
+    await reinstall(context, 'raftdb-tls');
     await steps.planned('removing an access entry restarts no pod', async () => {
       // Like Argo CD's comparison, the manifest omits hooks.
       const compared = 'helm get manifest raftdb | sha256sum';
       const [pods, manifest] = [await incarnationOf(shell), await shell.run(compared)];
-      await shell.run(`${helmUpgrade} --set-json 'access=${JSON.stringify([shop])}' --wait`, writeAs(shell, 'shop'));
+      await change(shell, { access: [shop] });
+      await shell.run(writeAs(shell, 'shop'));
       assert.match(await shell.refused(writeAs(shell, 'former')), /no token is bound/);
       assert.notEqual(await shell.run(compared), manifest);
       assert.equal(await incarnationOf(shell), pods);
@@ -93,13 +85,13 @@ async function remember(shell: Namespace, objects: string): Promise<() => Promis
 /** Leaves a failed release behind. */
 async function expectCollisionsRefused(shell: Namespace): Promise<void> {
   const certificate = '--set tls.certificate.enabled=true --set tls.certificate.issuerName=ca';
-  assert.match(await shell.refused(`${helmInstall} ${certificate}`), /cert-manager would overwrite it/);
+  assert.match(await shell.refused(`${apply} ${certificate}`), /cert-manager would overwrite it/);
 
   await shell.run('kubectl create serviceaccount raftdb-secrets-hook');
-  assert.match(await shell.refused(`${helmInstall} ${secure}`), /a hook of the chart would delete it/);
+  assert.match(await shell.refused(apply), /a hook of the chart would delete it/);
   await shell.run('kubectl delete serviceaccount raftdb-secrets-hook');
 
-  await shell.refused(`${helmInstall} ${secure}`);
+  await shell.refused(apply);
   assert.match(await shell.run('kubectl logs job/raftdb-secrets'), /raftdb-tls exists.*tls\.secretName/);
   assert.equal(await shell.run(`kubectl get ${credentials} statefulset/raftdb --ignore-not-found --output name`), '');
 }
@@ -115,13 +107,13 @@ async function connect({ shell, writer }: Context): Promise<void> {
   await writer.check();
 }
 
-async function reinstall({ shell, steps }: Context, command: string, tlsSecret: string): Promise<void> {
+async function reinstall({ shell, steps }: Context, tlsSecret: string): Promise<void> {
   const tokens = await tokenIds(shell);
   const expectKept = await remember(shell, `${credentials} secret/${tlsSecret}`);
   await steps.fault('uninstall and install again', async () => {
     await shell.run('helm uninstall raftdb --wait');
     await untilReady(shell, 0);
-    await shell.run(command, writeAs(shell, 'shop'));
+    await shell.run(apply, writeAs(shell, 'shop'));
     await expectVoters(shell, 3);
     await expectKept();
     assert.equal(await tokenIds(shell), tokens);

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { at } from '../../../../src/lib/assert.js';
-import { follow, manual } from '../manual.js';
+import { follow, manual, valuesIn } from '../manual.js';
 import {
   eviction,
   expectRefusal,
   expectVoters,
-  helmInstall,
-  helmUpgrade,
+  incarnationOf,
   installSecured,
   raftctl,
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
+import { apply, applyWithoutWaiting, change } from '../values.js';
 import { writeCertificate } from './security.js';
 
 export const lostVolume: Scenario = {
@@ -24,10 +24,10 @@ export const lostVolume: Scenario = {
       await shell.until('kubectl logs raftdb-1', /raftctl member replace raftdb-1/);
     });
     await steps.planned('restarts and evictions are refused meanwhile', async () => {
-      await expectRefusal(shell, at(manual('kubernetes-operations#Memory'), 0), /would cost the quorum.*raftdb-1/);
+      await expectRefusal(shell, `${apply} --set resources.limits.memory=2Gi`, /would cost the quorum.*raftdb-1/);
       assert.match(await shell.refused(eviction(shell, 'raftdb-2')), /disruption budget/);
       // This restarts no pod.
-      await shell.run(`${helmUpgrade} --set metrics.dashboard.enabled=true`);
+      await shell.run(`${applyWithoutWaiting} --set metrics.dashboard.enabled=true`);
     });
     await steps.planned('replace the volume', async () => {
       await follow(shell, 'recovery-kubernetes#A lost node');
@@ -41,12 +41,9 @@ export const lostQuorum: Scenario = {
   name: 'lost-quorum',
   async run({ shell, steps, writer }) {
     const ca = await writeCertificate(shell);
-    const token = await shell.run(
-      at(manual('tls#On Kubernetes'), 0),
-      ...manual('tokens#On Kubernetes').slice(0, 2),
-      `${helmInstall} --set tls.existingSecret=raftdb-tls --set tokens.existingSecret=raftdb-tokens --wait`,
-      at(manual('tokens#On Kubernetes'), 3),
-    );
+    await shell.run(...manual('tls#On Kubernetes'), ...manual('tokens#On Kubernetes'));
+    await change(shell, { tls: { existingSecret: 'raftdb-tls' } }, valuesIn('tokens#On Kubernetes'));
+    const token = await shell.run(at(manual('tokens#On Kubernetes', 1), 0));
     await writer.connect({ endpoints: 'https://raftdb:8091', tls: { ca }, token });
     const keptCount = await steps.planned('helm test with TLS and tokens', () => shell.run('helm test raftdb'));
     await steps.disaster('recover from the loss of two volumes', keptCount, async () => {
@@ -67,6 +64,11 @@ export const lostQuorum: Scenario = {
       await shell.run('kubectl delete pod raftdb-0');
       await untilReady(shell, 3);
       assert.equal(await shell.run(clusterId), before);
+    });
+    await steps.planned('the next upgrade removes the ticket', async () => {
+      const before = await incarnationOf(shell);
+      assert.doesNotMatch(await shell.run(apply, 'kubectl get configmap raftdb-members --output yaml'), /recovery/);
+      assert.equal(await incarnationOf(shell), before);
     });
   },
 };

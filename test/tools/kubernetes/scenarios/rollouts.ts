@@ -1,55 +1,41 @@
 import assert from 'node:assert/strict';
-import { at } from '../../../../src/lib/assert.js';
-import { manual } from '../manual.js';
-import { splitImage } from '../options.js';
+import { manual, valuesIn } from '../manual.js';
 import {
   eviction,
-  expectRefusal,
+  expectImage,
   expectVoters,
-  helmUpgrade,
   incarnationOf,
-  install,
+  installPrevious,
   installSecured,
-  nodePods,
   raftctl,
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
+import { change } from '../values.js';
 
 export const upgrade: Scenario = {
   name: 'upgrade',
   needs: ['previous-image', 'previous-chart'],
   async run(context) {
-    const { shell, steps, options } = context;
-    const previous = splitImage(options['previous-image']);
-    assert.equal(previous.REPOSITORY, shell.env.REPOSITORY, 'the two images may differ only in their tags');
-    const expectImage = async (image: string): Promise<void> => {
-      const images = await shell.run(
-        `kubectl get ${nodePods} --output jsonpath='{.items[*].spec.containers[0].image}'`,
-      );
-      assert.deepEqual(images.split(' '), [image, image, image]);
-    };
-    shell.copyChart(options['previous-chart'], 'previous');
-    await install(
-      context,
-      `helm install raftdb ./previous --set image.repository="$REPOSITORY" --set-string image.tag=${previous.TAG} --wait`,
-    );
-    await steps.planned('upgrade from the previous release', async () => {
-      // Nodes before 0.3.0 cannot scale down.
-      if (/^version: ['"]?0\.[12]\./m.test(await shell.run('helm show chart ./previous'))) {
-        const scaleDown = `${helmUpgrade} --set-string image.tag="$TAG" --set replicaCount=1`;
-        await expectRefusal(shell, scaleDown, /Upgrade them first/);
-      }
-      await shell.run(...manual('kubernetes-operations#Upgrade'));
-      await expectImage(options.image);
+    const { shell, steps, writer, options } = context;
+    const level = `${raftctl} level --output json | grep -o '"level": *[0-9]*' | head -n 1`;
+    await installPrevious(context, '--set metrics.dashboard.enabled=true');
+    await writer.connect();
+    await writer.check();
+    const previousLevel = await shell.run(level);
+    await steps.planned('collect the values; upgrade from the previous release', async () => {
+      await shell.run(...manual('upgrades#Collect the values of a Helm release'));
+      await change(shell, { image: { tag: shell.env.TAG } });
+      await expectImage(shell, options.image);
+      assert.equal(await shell.run('kubectl get configmap raftdb-dashboard', level), previousLevel);
     });
-    await steps.planned('roll back to it', async () => {
-      await shell.run('helm rollback raftdb 1 --wait');
-      await expectImage(options['previous-image']);
+    await steps.planned('roll back before the level rises', async () => {
+      await shell.run(...manual('kubernetes-operations#Upgrade'));
+      await expectImage(shell, options['previous-image']);
     });
     await steps.planned('upgrade with --reuse-values, and raise the level', async () => {
       await shell.run('helm upgrade raftdb ./helm --reuse-values --set-string image.tag="$TAG" --wait');
-      await expectImage(options.image);
+      await expectImage(shell, options.image);
       await shell.run('helm test raftdb', `${raftctl} level raise`);
     });
   },
@@ -59,29 +45,29 @@ export const scale: Scenario = {
   name: 'scale',
   async run(context) {
     const { shell, steps } = context;
-    const commands = manual('kubernetes-operations#Scale');
     await installSecured(context);
     const first = await incarnationOf(shell, 'pod raftdb-0');
     await steps.planned('3 to 5', async () => {
-      await shell.run(at(commands, 0));
+      await change(shell, valuesIn('kubernetes-operations#Scale'));
       await expectVoters(shell, 5);
     });
     await steps.planned('5 to 3 with the leader leaving, then an eviction', async () => {
-      await shell.run(`${raftctl} leader transfer raftdb-4`, at(commands, 1));
+      await shell.run(`${raftctl} leader transfer raftdb-4`);
+      await change(shell, { replicaCount: 3 });
       await expectVoters(shell, 3);
       await shell.run(eviction(shell, 'raftdb-2'));
     });
     await steps.planned('3 to 1', async () => {
-      await shell.run(at(commands, 2));
+      await change(shell, { replicaCount: 1 });
       await expectVoters(shell, 1);
       await untilReady(shell, 1);
     });
     await steps.planned('1 to 3 on the old volumes', async () => {
-      await shell.run(at(commands, 1));
+      await change(shell, { replicaCount: undefined });
       await expectVoters(shell, 3);
     });
     await steps.planned('roll back to one node', async () => {
-      await shell.run(...manual('kubernetes-operations#Upgrade', 1));
+      await shell.run(...manual('kubernetes-operations#Upgrade'));
       await expectVoters(shell, 1);
       await untilReady(shell, 1);
     });

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { at } from '../../../../src/lib/assert.js';
 import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
-import { manual } from '../manual.js';
+import { manual, valuesIn } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import { expectVoters, helmUpgrade, install, raftctl } from '../scenario.js';
+import { expectVoters, install, raftctl } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
+import { change } from '../values.js';
+import { backUp } from './backups.js';
 
 const hourMs = 3_600_000;
 
@@ -13,21 +16,27 @@ export const security: Scenario = {
     const { shell, steps, writer } = context;
     const connection = { endpoints: 'https://raftdb:8091', tls: { ca: await writeCertificate(shell) } };
     await install(context);
-    await steps.planned('accept TLS', () => shell.run(...manual('tls#On Kubernetes')));
+    await steps.planned('accept TLS', async () => {
+      await shell.run(...manual('tls#On Kubernetes'));
+      await change(shell, valuesIn('tls#On Kubernetes'));
+    });
     await steps.planned('require TLS', async () => {
       await writer.connect(connection);
-      await shell.run(...manual('tls#On Kubernetes', 1));
+      await change(shell, { tls: { mode: undefined } });
       await shell.refused('kubectl exec writer -- raftctl --endpoints http://raftdb:8091 --timeout 2s status');
     });
     await steps.planned('introduce and require tokens', async () => {
-      await writer.connect({ ...connection, token: await shell.run(...manual('tokens#On Kubernetes')) });
-      await shell.run(...manual('tokens#On Kubernetes', 1), `${raftctl} status`);
+      await shell.run(...manual('tokens#On Kubernetes'));
+      await change(shell, valuesIn('tokens#On Kubernetes'));
+      const commands = manual('tokens#On Kubernetes', 1);
+      await writer.connect({ ...connection, token: await shell.run(at(commands, 0)) });
+      await shell.run(at(commands, 1), `${raftctl} status`);
       assert.match(await shell.refused('kubectl exec raftdb-0 -- env -u RAFTDB_TOKEN_FILE raftctl ls'), /token/);
     });
     await steps.planned('scale down, test and back up with both', async () => {
-      await shell.run(`${helmUpgrade} --set replicaCount=1 --set backup.enabled=true --wait`);
+      await change(shell, { replicaCount: 1, backup: { enabled: true } });
       await expectVoters(shell, 1);
-      await shell.run('helm test raftdb', ...manual('backups#Back up on Kubernetes', 2));
+      await shell.run('helm test raftdb', ...backUp);
     });
   },
 };
