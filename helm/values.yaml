@@ -435,5 +435,5 @@ extraVolumes: []
 extraVolumeMounts: []
 
 # Additional objects of the release, such as an ExternalSecret. An object is used as it is, and a string as a Helm
-# template. They do not get `commonLabels` or `commonAnnotations`.
+# template. They do not get `commonLabels` or `commonAnnotations`, and come too late for the hooks' `imagePullSecrets`.
 extraObjects: []

@@ -102,8 +102,8 @@ own wave it would keep the sync from finishing, and so block the next one: only 
 {{- if and .Values.secure (or (hasKey $issuers "kubernetes") (hasKey .Values.settings "jwt-issuers")) }}
 {{- fail "secure configures the issuer kubernetes: put others into issuers, under other names" }}
 {{- end }}
-{{- if and .Values.secure (gt (int (get (default dict .Values.commonAnnotations) "argocd.argoproj.io/sync-wave")) 0) }}
-{{- fail "commonAnnotations would put the nodes into a sync wave after the hook that waits for them: give argocd.argoproj.io/sync-wave a value of at most 0" }}
+{{- if and .Values.secure (hasKey (default dict .Values.commonAnnotations) "argocd.argoproj.io/sync-wave") }}
+{{- fail "commonAnnotations has argocd.argoproj.io/sync-wave, which would change the order of the chart's hooks: put it on the Application instead" }}
 {{- end }}
 {{- $urls := list "https://kubernetes.default.svc" }}
 {{- range $name, $issuer := $issuers }}

@@ -22,8 +22,13 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 {{ include "raftdb.metadata" (dict "root" . "name" $name "annotations" (merge (deepCopy (default dict $route.annotations)) $wave)) }}
 spec:
+  # The references have the defaults that the API server would add, which GitOps tools would report as drift.
   parentRefs:
-    {{- toYaml $route.parentRefs | nindent 4 }}
+    {{- range $route.parentRefs }}
+    - group: {{ dig "group" "gateway.networking.k8s.io" . | quote }}
+      kind: {{ default "Gateway" .kind | quote }}
+      {{- omit . "group" "kind" | toYaml | nindent 6 }}
+    {{- end }}
   hostnames:
     {{- toYaml $route.hostnames | nindent 4 }}
   rules:
@@ -37,7 +42,6 @@ spec:
       timeouts:
         request: {{ . | quote }}
       {{- end }}
-      # With the defaults that the API server would add, which GitOps tools would report as drift.
       backendRefs:
         - group: ''
           kind: Service

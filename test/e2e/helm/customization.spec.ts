@@ -17,11 +17,9 @@ describeWithHelm('commonAnnotations', () => {
     expect(one(render({ file }), 'StatefulSet').spec).toEqual(one(render(), 'StatefulSet').spec);
   });
 
-  it('cannot move the nodes behind the hook that waits for them', () => {
-    const inWave = (wave: string) => () =>
-      render({ file: { secure: true, commonAnnotations: { 'argocd.argoproj.io/sync-wave': wave } } });
-    expect(inWave('1')).toThrow('at most 0');
-    expect(inWave('-1')).not.toThrow();
+  it('cannot change the order of the hooks under Argo CD', () => {
+    const file = { secure: true, commonAnnotations: { 'argocd.argoproj.io/sync-wave': '-1' } };
+    expect(() => render({ file })).toThrow('put it on the Application');
   });
 });
 
@@ -70,7 +68,11 @@ describeWithHelm('the other values for platforms', () => {
     ['ingress.tls[0].secret', 'secret'],
     ['podSecurityContext.seLinuxOptions.levels', 'levels'],
   ])('refuse the typo in %s', (path, typo) => {
-    expect(refusal({ [path]: '1Gi' })).toContain(`'${typo}'`);
+    const place = path
+      .slice(0, path.lastIndexOf(`.${typo}`))
+      .replaceAll(/[.[]/g, '/')
+      .replace(']', '');
+    expect(refusal({ [path]: '1Gi' })).toContain(`at '/${place}': additional properties '${typo}'`);
   });
 
   it('accept every kind of resource', () => {

@@ -53,6 +53,13 @@ describeWithHelm('the HTTPRoute', () => {
     expect(one(routed({ restoring: true }), 'Service', name).spec.selector).toHaveProperty(['raftdb/closed-for']);
   });
 
+  it('has the defaults of a parent, unless the values name others', () => {
+    const parentRefs = [{ name: 'public' }, { group: '', kind: 'Service', name: 'mesh' }];
+    expect(one(render({ variant: 'gateway', file: { httpRoute: { parentRefs } } }), 'HTTPRoute').spec).toMatchObject({
+      parentRefs: [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', name: 'public' }, parentRefs[1]],
+    });
+  });
+
   it('needs a Gateway and a host', () => {
     expect(() => routed({ 'httpRoute.parentRefs': 'null' })).toThrow('name a Gateway');
     expect(() => routed({ 'httpRoute.hostnames': 'null' })).toThrow('at least one host');
