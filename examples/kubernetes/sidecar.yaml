@@ -1,5 +1,6 @@
 # A program in any language reaches the release `raftdb` through `raftctl proxy` at http://127.0.0.1:8090. The release needs
-# `secure: true` in the same namespace, and an `access` entry that lets the service account `shop` write `shop/`.
+# `secure: true` in the same namespace, and an `access` entry that lets the service account `shop` write `shop/`. Unless the chart
+# generates the certificate, put its CA into the ConfigMap `raftdb-ca`.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

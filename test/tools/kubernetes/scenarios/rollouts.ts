@@ -11,7 +11,7 @@ import {
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
-import { change } from '../values.js';
+import { change, valuesFile } from '../values.js';
 
 export const upgrade: Scenario = {
   name: 'upgrade',
@@ -24,7 +24,10 @@ export const upgrade: Scenario = {
     await writer.check();
     const previousLevel = await shell.run(level);
     await steps.planned('collect the values; upgrade from the previous release', async () => {
-      await shell.run(...manual('upgrades#Collect the values of a Helm release'));
+      await shell.run(
+        ...manual('upgrades#Collect the values of a Helm release'),
+        `mv deployed-values.yaml ${valuesFile}`,
+      );
       await change(shell, { image: { tag: shell.env.TAG } });
       await expectImage(shell, options.image);
       assert.equal(await shell.run('kubectl get configmap raftdb-dashboard', level), previousLevel);
