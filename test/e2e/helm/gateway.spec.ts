@@ -55,7 +55,9 @@ describeWithHelm('the HTTPRoute', () => {
 
   it('has the defaults of a parent, unless the values name others', () => {
     const parentRefs = [{ name: 'public' }, { group: '', kind: 'Service', name: 'mesh' }];
-    expect(one(render({ variant: 'gateway', file: { httpRoute: { parentRefs } } }), 'HTTPRoute').spec).toMatchObject({
+    expect(
+      one(render({ file: { httpRoute: { enabled: true, hostnames: ['kv'], parentRefs } } }), 'HTTPRoute').spec,
+    ).toMatchObject({
       parentRefs: [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', name: 'public' }, parentRefs[1]],
     });
   });
