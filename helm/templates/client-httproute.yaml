@@ -5,7 +5,7 @@
 {{- $scheme := include "raftdb.steadyScheme" . }}
 {{- $wave := include "raftdb.afterAccess" . | fromYaml }}
 {{- $route := .Values.httpRoute }}
-# The route has its own service, because controllers refuse the `appProtocol: tcp` that the client service has while tls.mode is accept.
+# The route has its own service, because Traefik refuses the client service's `appProtocol: tcp` while tls.mode is accept.
 apiVersion: v1
 kind: Service
 {{ include "raftdb.metadata" (dict "root" . "name" $service "component" "gateway") }}
