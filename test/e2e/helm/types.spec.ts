@@ -43,6 +43,7 @@ function compile(files: Readonly<Record<string, string>>): string[] {
       ...{ target: 'es2022', module: 'nodenext', types: [] },
       strict: true,
       noEmit: true,
+      pretty: false,
       skipLibCheck: true,
     };
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}');

@@ -59,7 +59,10 @@ async function start(configuration: string) {
 
 describeWithPrometheus('Prometheus, configured as in the manual,', () => {
   it('scrapes a node with the labels that the alerts of the chart select', async () => {
-    const job = at(blocksOf(monitoring, { language: 'yaml' }), 0).replace(/, 'host-0[23]:8091'/g, '');
+    const job = at(blocksOf(monitoring, { language: 'yaml', heading: 'On machines' }), 0).replace(
+      /, 'host-0[23]:8091'/g,
+      '',
+    );
     const { node, prometheus } = await start(job);
     await prometheus.until('ALERTS{alertname="RaftdbCertificateExpiring"}');
     expect(await prometheus.until('raftdb_info')).toMatchObject([{ metric: { pod: node.addresses.http } }]);

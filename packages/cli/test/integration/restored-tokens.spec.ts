@@ -112,7 +112,7 @@ it('restores keys first and a locked-out subject before its group, and completes
   expect([await names(), await admin.count('')]).toEqual([['app', 'group-a', 'locked-out', 'root'], 2]);
   expect((await run({ tokens: true })).out).toContain('Restored 1 token. Skipped 3.');
   expect(await tokens()).toEqual(original);
-  expect((await run({ tokensOnly: true })).out).toBe('No token needs to be restored.\n');
+  expect((await run({ tokensOnly: true })).out).toBe('No token needs to be restored.');
 });
 
 it('changes nothing if the backup has no tokens, or is damaged after them', async () => {
