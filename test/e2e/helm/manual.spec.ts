@@ -52,12 +52,25 @@ describeWithHelm('the manual for Kubernetes', () => {
     ['kubernetes#Without security', '--tls-mode=accept'],
     ['kubernetes-platforms#Gateway API', '"HTTPRoute"'],
     ['kubernetes-platforms#Gateway API', '"BackendTLSPolicy"'],
+    ['kubernetes-operations#Scale', '"replicas":5'],
+    ['kubernetes-operations#Memory', '"memory":"2Gi"'],
+    ['kubernetes-operations#Resize volumes', '"storage":"16Gi"'],
+    ['postgres#On Kubernetes', '--storage=postgres'],
+    ['tls#On Kubernetes', '--tls-mode=accept'],
+    ['tokens#On Kubernetes', '"secretName":"raftdb-tokens"'],
+    ['../guides/secrets#Encrypt the data', '--encryption-key-file='],
     ['observability#On Kubernetes', '"ServiceMonitor"'],
     ['observability#On Kubernetes', '"PrometheusRule"'],
     ['observability#On Kubernetes', '"raftdb-dashboard"'],
   ] as const)('shows values in %s that give %s', (section, pattern) => {
     expect(JSON.stringify(renderWith())).not.toMatch(new RegExp(pattern));
     expect(JSON.stringify(renderWith(valuesIn(section)))).toMatch(new RegExp(pattern));
+  });
+
+  it('schedules backups to S3', () => {
+    const recipient = { backup: { recipients: [`age1${'q'.repeat(58)}`] } };
+    const job = one(renderWith(valuesIn('backups#Back up on Kubernetes'), recipient), 'CronJob');
+    expect(JSON.stringify(job)).toContain('s3://backups/raftdb');
   });
 
   it('exposes only keys without tokens', () => {
