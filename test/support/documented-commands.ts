@@ -21,8 +21,11 @@ export function commandsOf(file: string, heading = ''): string[] {
 export function blocksOf(file: string, { language, heading = '' }: { language: string; heading?: string }): string[] {
   const text = readPage(file);
   const section = text.split(/^## /m).find((each) => each.startsWith(heading)) ?? '';
-  const searched = heading === '' ? text : section;
-  const blocks = searched.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'));
+  return blocksIn(heading === '' ? text : section, language);
+}
+
+export function blocksIn(text: string, language: string): string[] {
+  const blocks = text.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'));
   return [...blocks].map(([, code = '']) => code.trimEnd());
 }
 

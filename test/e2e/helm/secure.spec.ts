@@ -49,7 +49,7 @@ describeWithHelm('with secure', () => {
       { serviceAccount: 'shop', read: ['$(A)'] },
       { serviceAccount: 'shop', namespace: 'data', write: ['*'] },
     ];
-    const values = { ...secure, flags: ['--set-json', `access=${JSON.stringify(access)}`] };
+    const values = { ...secure, file: { access } };
     expect(JSON.parse(flagOf('raftdb-access', '--tokens', values) ?? '')).toEqual([
       {
         name: 'data/shop',
@@ -64,7 +64,7 @@ describeWithHelm('with secure', () => {
   });
 
   it('changes an object that is no hook when an entry is removed, because Argo CD compares only those', () => {
-    const [before, after] = [secure, { ...secure, flags: ['--set-json', 'access=[]'] }].map((values) =>
+    const [before, after] = [secure, { ...secure, file: { access: [] } }].map((values) =>
       one(render(values), 'ConfigMap', 'raftdb-members'),
     );
     expect(after?.metadata).not.toEqual(before?.metadata);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import { at } from '../../../src/lib/assert.js';
-import { assertOutput, stepsOf, textUnder } from '../../support/documented-commands.js';
+import { assertOutput, blocksIn, stepsOf, textUnder } from '../../support/documented-commands.js';
 import type { Step } from '../../support/documented-commands.js';
 import type { Namespace } from './namespace.js';
 
@@ -29,7 +29,7 @@ export async function follow(shell: Namespace, section: Section, blocks: readonl
 
 /** The values that a section shows in its first block of YAML. */
 export function valuesIn(section: Section): object {
-  const [, block] = /^```yaml\n(.*?)^```$/ms.exec(textUnder(...locate(section))) ?? [];
+  const [block] = blocksIn(textUnder(...locate(section)), 'yaml');
   return parse(block ?? assert.fail(`${section} shows no values`)) as object;
 }
 

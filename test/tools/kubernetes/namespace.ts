@@ -13,6 +13,8 @@ import { parseDocument, stringify } from 'yaml';
 import { splitImage } from './options.js';
 import type { Options } from './options.js';
 
+export const valuesFile = 'raftdb-values.yaml';
+
 const commandMsMax = 360_000;
 const conditionMsMax = 180_000;
 
@@ -48,7 +50,7 @@ export class Namespace {
     cpSync(new URL('../../../examples/kubernetes', import.meta.url), join(this.folder, 'examples/kubernetes'), {
       recursive: true,
     });
-    this.write('raftdb-values.yaml', stringify({ image: { repository: this.env.REPOSITORY, tag: this.env.TAG } }));
+    this.write(valuesFile, stringify({ image: { repository: this.env.REPOSITORY, tag: this.env.TAG } }));
     await this.run(
       `kubectl config set-context --current --namespace ${this.name}`,
       `kubectl create namespace ${this.name}`,

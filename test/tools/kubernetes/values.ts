@@ -1,9 +1,8 @@
 import { parse, stringify } from 'yaml';
 import { at } from '../../../src/lib/assert.js';
 import { manual } from './manual.js';
+import { valuesFile } from './namespace.js';
 import type { Namespace } from './namespace.js';
-
-export const valuesFile = 'raftdb-values.yaml';
 
 /** The manual's one command, which installs a release and applies every change. */
 export const apply = at(manual('kubernetes-operations#Apply the values'), 0);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import { expectVoters, incarnationOf, installPrevious, raftctl, untilReady } from '../scenario.js';
+import { connectSecurely, expectVoters, incarnationOf, installPrevious, raftctl, untilReady } from '../scenario.js';
 import type { Context, Scenario } from '../scenario.js';
 import { apply, change, edit } from '../values.js';
 import { writeCertificate } from './security.js';
@@ -99,11 +99,7 @@ async function expectCollisionsRefused(shell: Namespace): Promise<void> {
 /** Creates the service accounts, and starts the writer with a CA and a token that it keeps to the end. */
 async function connect({ shell, writer }: Context): Promise<void> {
   await shell.run('kubectl create serviceaccount shop', 'kubectl create serviceaccount former');
-  await writer.connect({
-    endpoints: 'https://raftdb:8091',
-    tls: { ca: await shell.run(`kubectl get configmap raftdb-ca --output jsonpath='{.data.ca\\.crt}'`) },
-    token: await shell.run(`${raftctl} token create writer --write ''`),
-  });
+  await connectSecurely({ shell, writer });
   await writer.check();
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { manual, valuesIn } from '../manual.js';
+import { valuesFile } from '../namespace.js';
 import {
   eviction,
   expectImage,
@@ -11,7 +12,7 @@ import {
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
-import { change, valuesFile } from '../values.js';
+import { change } from '../values.js';
 
 export const upgrade: Scenario = {
   name: 'upgrade',
