@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { retentionMarginMs } from '../../../../src/api/retries.js';
+import { MonotonicClock } from '../../../../src/consensus/loop/monotonic-clock.js';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { queueMsMax } from '../../../../src/services/context/request-context.js';
 import { Admission } from '../../../../src/services/gateway/admission.js';
@@ -14,6 +15,8 @@ const ask = asking(() => http);
 const keyed = { 'idempotency-key': 'k' };
 
 beforeEach(async () => {
+  // Fake timers do not replace the scheduler's clock. After a slow step it would rest on a timer that stands still.
+  jest.spyOn(MonotonicClock.prototype, 'nowMs').mockReturnValue(0);
   http = await startHttp({ proposalsPendingMax: 2, requestTimeoutMs: 600_000 });
   raiseLevel(http.store);
   await ask('PUT', '/schema?prefix=a', { type: 'string' });
