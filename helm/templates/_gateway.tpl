@@ -11,8 +11,11 @@
 
 {{/* The ConfigMap with the CA of the nodes; empty if there is none. The Gateway API does not take a CA from a secret. */}}
 {{- define "raftdb.routeCa" -}}
-{{- $generated := ternary "" (printf "%s-ca" (include "raftdb.fullname" .)) (empty (include "raftdb.generatesTls" .)) }}
-{{- default $generated .Values.httpRoute.caConfigMap }}
+{{- if .Values.httpRoute.caConfigMap }}
+{{- .Values.httpRoute.caConfigMap }}
+{{- else if include "raftdb.generatesTls" . }}
+{{- include "raftdb.caName" . }}
+{{- end }}
 {{- end }}
 
 {{- define "raftdb.checkRoute" -}}

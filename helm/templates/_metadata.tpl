@@ -42,3 +42,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/hook: {{ . }}-install,{{ . }}-upgrade,{{ . }}-rollback
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
+
+{{/* As raftdb.hook, for a job. Helm prints its log if it fails. */}}
+{{- define "raftdb.jobHook" -}}
+{{ include "raftdb.hook" . }}
+helm.sh/hook-output-log-policy: hook-failed
+{{- end }}

@@ -14,7 +14,7 @@
 {{- if not (include "raftdb.tlsSecret" $) }}
 {{- fail "tls.secretName needs secure=true or tls.certificate.enabled=true: for your own certificate, use tls.existingSecret" }}
 {{- end }}
-{{- $own := list (printf "%s-ca" (include "raftdb.fullname" $)) (include "raftdb.tokenSecret" $) }}
+{{- $own := list (include "raftdb.caName" $) (include "raftdb.tokenSecret" $) }}
 {{- if has . (concat $own (include "raftdb.ingressSecrets" $ | fromJsonArray)) }}
 {{- fail (printf "tls.secretName is %s, but that secret has another purpose in this release: choose an unused name" .) }}
 {{- end }}

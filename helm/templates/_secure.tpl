@@ -6,6 +6,11 @@
 {{- if and .Values.secure (not $tls.existingSecret) (not (dig "certificate" "enabled" false $tls)) }}true{{ end }}
 {{- end }}
 
+{{/* The name of the generated CA's secret, and of the ConfigMap with its certificate. */}}
+{{- define "raftdb.caName" -}}
+{{- include "raftdb.fullname" . }}-ca
+{{- end }}
+
 {{/* The names in the certificate of the nodes, as JSON. */}}
 {{- define "raftdb.certificateHosts" -}}
 {{- $hosts := list }}

@@ -2,10 +2,9 @@
 {{- if and .Values.secure (ne (toString (index .Values.settings "root-token-reset")) "true") }}
 {{- $name := printf "%s-access" (include "raftdb.fullname" .) }}
 {{- include "raftdb.checkHook" (list . "batch/v1" "Job" $name) }}
-{{- $hook := include "raftdb.hook" "post" | fromYaml }}
-{{- $_ := set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- $hook := include "raftdb.jobHook" "post" | fromYaml }}
 {{- /* Argo CD would run Helm's hook only once every object is healthy. This wave follows that of the nodes. */}}
-{{- $_ = set $hook "argocd.argoproj.io/hook" "Sync" }}
+{{- $_ := set $hook "argocd.argoproj.io/hook" "Sync" }}
 {{- $_ = set $hook "argocd.argoproj.io/hook-delete-policy" "BeforeHookCreation,HookSucceeded" }}
 {{- $_ = set $hook "argocd.argoproj.io/sync-wave" "1" }}
 # Creates, changes and revokes tokens until they match the value `access`.

@@ -7,7 +7,7 @@
 {{- include "raftdb.checkHook" (list . "rbac.authorization.k8s.io/v1" "Role" $account) }}
 {{- include "raftdb.checkHook" (list . "rbac.authorization.k8s.io/v1" "RoleBinding" $account) }}
 {{- include "raftdb.checkHook" (list . "batch/v1" "Job" $name) }}
-{{- $authority := printf "%s-ca" (include "raftdb.fullname" .) }}
+{{- $authority := include "raftdb.caName" . }}
 {{- /* Without the label of the instance, by which Argo CD would prune them. */}}
 {{- $plan := dict "labels" (dict "app.kubernetes.io/name" (include "raftdb.name" .)) "serviceAccountDir" "/etc/raftdb-kubernetes" }}
 {{- $_ := set $plan "url" (printf "https://kubernetes.default.svc/api/v1/namespaces/%s" .Release.Namespace) }}
@@ -54,11 +54,10 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace | quote }}
 ---
-{{- $_ = set $hook "helm.sh/hook-weight" "-1" }}
-{{- $_ = set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- $jobHook := set (include "raftdb.jobHook" "pre" | fromYaml) "helm.sh/hook-weight" "-1" }}
 apiVersion: batch/v1
 kind: Job
-{{ include "raftdb.metadata" (dict "root" . "name" $name "annotations" $hook) }}
+{{ include "raftdb.metadata" (dict "root" . "name" $name "annotations" $jobHook) }}
 spec:
   backoffLimit: 2
   activeDeadlineSeconds: 240
