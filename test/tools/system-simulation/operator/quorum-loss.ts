@@ -19,7 +19,8 @@ export async function loseQuorum(world: World, dice: Dice): Promise<void> {
   const { deployment, kernel, ledger, operator, epoch } = world;
   const { survivors, lost } = divide(world, dice);
   // A survivor that lags loses writes and even a restore, or must not be chosen.
-  void kernel.network.isolate(dice.pick(survivors).host, dice.pick([0, 6000]));
+  // The longest isolation outlasts the start of the wiped nodes, which must not bootstrap without the survivor.
+  void kernel.network.isolate(dice.pick(survivors).host, dice.pick([0, 6000, 20_000]));
   if (dice.chance(0.2)) {
     await world.administrator.restoreNow();
   }
