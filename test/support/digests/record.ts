@@ -5,6 +5,7 @@
  *
  * It never replaces recorded digests, and fails if the build gives others. Those up to level 5 are from 0.3.0 (dab5d9e),
  * those that reach level 6 from 0.4.0 (f2e9c35), level 7 from 0.5.0 (0d03131), and level 8 from 0.6.0 (98f06d7).
+ * Those in `level-9/` are from 0.8.0 (bc03780).
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
