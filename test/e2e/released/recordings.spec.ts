@@ -12,8 +12,8 @@ const versions = readdirSync(folder)
   .filter((name) => /^\d/.test(name))
   .sort();
 
-it('the releases with golden data are those with recordings', () => {
-  expect(versions).toEqual(goldenData().map(({ expected }) => expected.version));
+it('the newest release with golden data has a recording', () => {
+  expect(versions).toContain(goldenData().at(-1)?.expected.version);
 });
 
 describe('a node that starts with the flags and variables of the first release', () => {

@@ -12,20 +12,31 @@ export const clientTargets = ['a node', 'the test server'] as const;
 
 const rootSecret = 'ab'.repeat(32);
 
-/** The node for the program of a release. It starts through the built package, and runs for all tests of a file. */
+interface Options {
+  readonly requiresTokens?: boolean;
+  readonly encryptionKey?: string;
+}
+
+/** The node for the program of a release. It starts through the built package, and runs for all tests of a `describe` block. */
 export class ProgramNode {
   /** For temporary files. */
   folder: string;
   private node: Awaited<ReturnType<typeof startNode>>;
   private readonly token: string | undefined;
 
-  constructor({ requiresTokens = false }: { readonly requiresTokens?: boolean } = {}) {
+  constructor({ requiresTokens = false, encryptionKey }: Options = {}) {
     this.token = requiresTokens ? `root.${rootSecret}` : undefined;
     beforeAll(async () => {
       this.folder = await mkdtemp(join(tmpdir(), 'raftdb-released-'));
       const rootTokenFile = join(this.folder, 'root');
       await writeFile(rootTokenFile, rootSecret, { mode: 0o600 });
-      this.node = await startNode({ dialBackoffMaxMs: 10, ...(requiresTokens && { rootTokenFile }) });
+      const encryptionKeyFile = join(this.folder, 'data-keys');
+      await writeFile(encryptionKeyFile, encryptionKey ?? '', { mode: 0o600 });
+      this.node = await startNode({
+        dialBackoffMaxMs: 10,
+        ...(requiresTokens && { rootTokenFile }),
+        ...(encryptionKey !== undefined && { encryptionKeyFile }),
+      });
     });
     afterAll(async () => {
       await this.node.stop();

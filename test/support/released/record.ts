@@ -21,4 +21,4 @@ const [responses, names] = await Promise.all([recordResponses(), publicNames()])
 mkdirSync(folder, { recursive: true });
 writeFileSync(responsesFile, `${JSON.stringify(responses, null, 1)}\n`);
 writeFileSync(join(folder, 'names.txt'), `${names.join('\n')}\n`);
-console.log(`Recorded ${folder}. Add a program.spec.ts that uses what is new in this version.`);
+console.log(`Recorded ${folder}. Move program.spec.ts there, and add what is new in this version.`);
