@@ -122,10 +122,10 @@ describe.each(goldenData())(
     const hasLeasesAndTokens = expected.level !== undefined;
     const { level = 0 } = expected;
     const hasTokenBackups = level >= 8;
-    // Level 8 did not change keys or schemas, so its plain backups have level 7 (ADR 39).
+    // Later levels did not change what a backup holds, so a plain one has level 7, and one with tokens level 8 (ADR 39).
     const backups = [
-      { file: backupFiles.plain, level: level === 8 ? 7 : level },
-      ...(hasTokenBackups ? [{ file: backupFiles.withTokens, level }] : []),
+      { file: backupFiles.plain, level: Math.min(level, 7) },
+      ...(hasTokenBackups ? [{ file: backupFiles.withTokens, level: 8 }] : []),
     ];
     let root: string;
     let nodes: NamedNode[];

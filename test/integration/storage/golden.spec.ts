@@ -42,8 +42,14 @@ async function loadSchema({ schema }: PostgresFixture, file: string): Promise<vo
 }
 
 /** The data are what they were, can be written, and can be opened once more, also after each conversion. */
-async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode, hasTokens: boolean): Promise<void> {
-  const first = start();
+async function isUsable(
+  start: Start,
+  { state }: GoldenCluster,
+  node: GoldenNode,
+  { hasTokens, key }: { readonly hasTokens: boolean; readonly key: string | undefined },
+): Promise<void> {
+  const own = key === undefined ? [] : [key];
+  const first = start(own);
   const found = await readBack(first, node.id);
   expect(found).toEqual({ state, node: { ...node, bootNumber: node.bootNumber + 1 } });
 
@@ -62,7 +68,7 @@ async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode
   await first.log.write({ reset: null, entries: [entry], hardState: { currentTerm, votedFor, commitIndex: index } });
   await first.log.close();
 
-  for (const [starts, keys] of [[], [keyA], ['none', keyA], []].entries()) {
+  for (const [starts, keys] of [own, [keyA, ...own], ['none', keyA], []].entries()) {
     const later = start(keys);
     const again = await readBack(later, node.id);
     await later.log.close();
@@ -73,7 +79,7 @@ async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode
     });
     expect(later.log.protection?.encryptionKey).toBe(idOf(keys[0] ?? 'none'));
     expect(again.state.revision).toBe(state.revision + 1);
-    expect(again.state.keys.filter(({ key }) => key !== 'new')).toEqual(state.keys);
+    expect(again.state.keys.filter((item) => item.key !== 'new')).toEqual(state.keys);
   }
 }
 
@@ -83,8 +89,10 @@ it('there are data of every version that is named in a folder', () => {
 });
 
 describe.each(all)('data that version $expected.version left', ({ folder, expected }) => {
-  const { sqlite, alone, postgres } = expected;
+  const { sqlite, alone, postgres, encrypted } = expected;
   const hasTokens = expected.level !== undefined;
+  const nodesOf = (part: string, cluster: GoldenCluster | undefined, key?: string) =>
+    cluster?.nodes.map((node) => ({ id: node.id, part, cluster, node, key })) ?? [];
 
   it('hold what is easily lost: odd keys, remembered answers, a learner, a log behind a snapshot', () => {
     for (const { state, nodes } of [sqlite, alone, postgres]) {
@@ -100,20 +108,19 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
   });
 
   it.each([
-    ...sqlite.nodes.map((node) => ({ id: node.id, part: 'sqlite', cluster: sqlite, node })),
-    ...alone.nodes.map((node) => ({ id: node.id, part: 'alone', cluster: alone, node })),
-  ])('in the directory of $id in $part are read, written and read again', async ({ part, cluster, node }) => {
+    ...nodesOf('sqlite', sqlite),
+    ...nodesOf('alone', alone),
+    ...nodesOf('encrypted/alone', encrypted?.alone, encrypted?.key),
+  ])('in the directory of $id in $part are read, written and read again', async ({ part, cluster, node, key }) => {
     const root = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
     const copy = join(root, 'data');
     cpSync(join(folder, part, node.id), copy, { recursive: true });
     const warnings: string[] = [];
     try {
-      await isUsable(
-        (keys) => new LocalSqliteStores(copy, (warning) => warnings.push(warning), keys),
-        cluster,
-        node,
+      await isUsable((keys) => new LocalSqliteStores(copy, (warning) => warnings.push(warning), keys), cluster, node, {
         hasTokens,
-      );
+        key,
+      });
     } finally {
       rmSync(root, { recursive: true, force: true });
     }
@@ -121,16 +128,19 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
   });
 
   describeWithPostgres('in Postgres', () => {
-    it.each(postgres.nodes)('under $id are read, written and read again', async (node) => {
-      const fixture = new PostgresFixture(server);
-      await loadSchema(fixture, join(folder, 'postgres', `${node.id}.sql`));
-      try {
-        await isUsable((keys) => fixture.start(keys), postgres, node, hasTokens);
-      } finally {
-        await fixture.remove();
-      }
-      expect(fixture.warnings).toEqual([]);
-    });
+    it.each([...nodesOf('postgres', postgres), ...nodesOf('encrypted/postgres', encrypted?.postgres, encrypted?.key)])(
+      'under $id in $part are read, written and read again',
+      async ({ part, cluster, node, key }) => {
+        const fixture = new PostgresFixture(server);
+        await loadSchema(fixture, join(folder, part, `${node.id}.sql`));
+        try {
+          await isUsable((keys) => fixture.start(keys), cluster, node, { hasTokens, key });
+        } finally {
+          await fixture.remove();
+        }
+        expect(fixture.warnings).toEqual([]);
+      },
+    );
   });
 });
 
@@ -335,6 +345,61 @@ describe('the data of version 0.6.0 hold expiries and the rules of leases in the
 
   inEachStorage('0.6.0', expectBothParts);
 });
+
+describe('the data of version 0.8.0 hold increments in the snapshot and in the log', () => {
+  function heldOf(store: KeyValueStore, part: string): unknown {
+    const results = ['increment', 'out-of-range', 'no-integer'].map((name) => `${name}-${part}`);
+    return {
+      counter: contentsOf(store).keys.find(({ key }) => key === `${part}/counter`)?.value,
+      remembered: results.flatMap((key) => store.peek().rememberedResult(key, rootTokenId)?.kind ?? []),
+    };
+  }
+
+  inEachStorage('0.8.0', async (stores, id) => {
+    const whole = { counter: '-7', remembered: ['incremented', 'outOfRange', 'notAnInteger'] };
+    const store = new KeyValueStore();
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
+    const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
+    expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([9, whole, { remembered: [] }]);
+
+    entries
+      .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))
+      .forEach((entry) => store.apply(entry));
+    expect([heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([whole, whole]);
+  });
+});
+
+it.each(['alone', 'encrypted/alone'])(
+  'the data of version 0.8.0 in %s hold an erase in the snapshot and in the log',
+  async (part) => {
+    const copy = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
+    cpSync(join(goldenFolder, '0.8.0', part, 'alone'), copy, { recursive: true });
+    const { key = '' } = all.find(({ expected }) => expected.version === '0.8.0')?.expected.encrypted ?? {};
+    const stores = new LocalSqliteStores(copy, () => undefined, part === 'alone' ? [] : [key]);
+    try {
+      const store = new KeyValueStore();
+      const versions = () =>
+        ['snapshot', 'tail'].map(
+          (each) =>
+            store
+              .read()
+              .keyspace.historyReader.changes(`${each}/erased`, { before: null, limit: 9, bytesMax: Infinity }).changes
+              .length,
+        );
+      // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the port is met by structure
+      const { snapshot, entries } = (await loadState(stores, store, 'alone')).durable;
+      expect(versions()).toEqual([1, 2]);
+
+      entries
+        .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))
+        .forEach((entry) => store.apply(entry));
+      expect([versions(), store.erasedIndex]).toEqual([[1, 1], entries.at(-1)?.index]);
+    } finally {
+      await stores.log.close();
+      rmSync(copy, { recursive: true, force: true });
+    }
+  },
+);
 
 /** Declares a test for a single node, a crashed member and a member on Postgres. The check must close the stores. */
 function inEachStorage(version: string, expectBothParts: (stores: Stores, id: string) => Promise<void>): void {

@@ -16,7 +16,7 @@ export function goldenData(): GoldenData[] {
   const versions = readdirSync(goldenFolder, { withFileTypes: true }).filter((each) => each.isDirectory());
   return versions
     .map(({ name }) => `${goldenFolder}${name}`)
-    .sort()
+    .sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))
     .map((folder) => ({
       folder,
       expected: JSON.parse(readFileSync(`${folder}/expected.json`, 'utf8')) as GoldenVersion,

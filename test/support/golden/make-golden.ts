@@ -6,6 +6,7 @@
  * Run it by hand before a release, and again while the version is not released and its data take another form. Ids, times
  * and who leads are other ones each time; what the keys hold is not.
  */
+import { randomBytes } from 'node:crypto';
 import {
   cpSync,
   existsSync,
@@ -18,7 +19,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import { PostgresServer } from '../postgres/postgres-server.js';
@@ -35,7 +36,8 @@ import { writeJob } from './jobs.js';
 import { Level6 } from './level-6.js';
 import { Level7 } from './level-7.js';
 import { Level8 } from './level-8.js';
-import { namedNodes, nameOf, rootTokenEnv } from './named-nodes.js';
+import { appendErase, Level9 } from './level-9.js';
+import { encryptionEnv, namedNodes, nameOf, rootTokenEnv } from './named-nodes.js';
 import type { NamedNode } from './named-nodes.js';
 import { readBack } from './read-back.js';
 import type { GoldenCluster, GoldenNode, GoldenState, GoldenVersion } from './read-back.js';
@@ -49,6 +51,15 @@ const issuer = await TestIssuer.start();
 const args = ['--snapshot-entries', '200', '--log-keep-entries', '5', '--jwt-issuers', issuer.setting()];
 /** More than enough entries for a snapshot. */
 const fillsMax = 300;
+
+/** Where a cluster runs, and where its data go. */
+interface Place {
+  readonly scratch: string;
+  readonly to: string;
+  /** Encrypts the data. */
+  readonly key?: string;
+  readonly backupFolder?: string;
+}
 
 /** What a running cluster says before it stops. */
 interface Told {
@@ -76,13 +87,20 @@ async function main(): Promise<void> {
   assert(!existsSync(folder) || process.argv.includes('--replace'), `${folder} is there; --replace makes it anew`);
   const scratch = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
   const made = join(scratch, 'made');
+  const placeOf = (part: string): Place => ({ scratch: join(scratch, part), to: join(made, part) });
+  const key = randomBytes(32).toString('hex');
   try {
     const expected: GoldenVersion = {
       version,
       level: levelMax,
-      sqlite: await makeCluster(ids, { scratch: join(scratch, 'cluster'), to: join(made, 'sqlite') }),
-      alone: await makeCluster(['alone'], { scratch: join(scratch, 'alone'), to: join(made, 'alone') }),
-      postgres: await makePostgres({ scratch: join(scratch, 'postgres'), to: join(made, 'postgres') }),
+      sqlite: await makeCluster(ids, placeOf('sqlite')),
+      alone: await makeCluster(['alone'], { ...placeOf('alone'), backupFolder: made }),
+      postgres: await makePostgres(ids, placeOf('postgres')),
+      encrypted: {
+        key,
+        alone: await makeCluster(['alone'], { ...placeOf('encrypted/alone'), key }),
+        postgres: await makePostgres(['alone'], { ...placeOf('encrypted/postgres'), key }),
+      },
     };
     writeFileSync(join(made, 'expected.json'), `${JSON.stringify(expected, null, 1)}\n`);
     // A shorter name occurs in random bytes by chance.
@@ -97,54 +115,60 @@ async function main(): Promise<void> {
 
 async function makeCluster(
   names: readonly string[],
-  { scratch, to }: { readonly scratch: string; readonly to: string },
+  { scratch, to, key, backupFolder }: Place,
 ): Promise<GoldenCluster> {
-  mkdirSync(scratch, { recursive: true });
-  mkdirSync(to, { recursive: true });
-  const nodes = await namedNodes(names, { folder: scratch, args, env: rootTokenEnv(scratch), strangers: [learner] });
-  const told = await tellAndStop(nodes, nodes.length === 1 ? dirname(to) : undefined);
+  const env = prepare({ scratch, to, key });
+  const nodes = await namedNodes(names, { folder: scratch, args, env, strangers: [learner] });
+  const start = ({ dataDir }: NamedNode): Stores =>
+    new LocalSqliteStores(dataDir, () => undefined, key === undefined ? [] : [key]);
+  const told = await eraseInTail(nodes, start, await tellAndStop(nodes, backupFolder));
   const found: { node: GoldenNode; state: GoldenState }[] = [];
   for (const node of nodes) {
     // One node of the cluster keeps the files that its crash left.
     if (node.id !== ids[2]) {
-      await readAndClose(new LocalSqliteStores(node.dataDir, () => undefined), node.id);
+      await readAndClose(start(node), node.id);
     }
     const target = join(to, node.id);
     mkdirSync(target, { recursive: true });
     for (const file of readdirSync(node.dataDir).filter((each) => statSync(join(node.dataDir, each)).size > 0)) {
       cpSync(join(node.dataDir, file), join(target, file));
     }
-    const stores = new LocalSqliteStores(node.dataDir, () => undefined);
-    found.push(await readAndClose(stores, node.id));
+    found.push(await readAndClose(start(node), node.id));
   }
   return clusterOf(found, told);
 }
 
-async function makePostgres({
-  scratch,
-  to,
-}: {
-  readonly scratch: string;
-  readonly to: string;
-}): Promise<GoldenCluster> {
-  mkdirSync(scratch, { recursive: true });
-  mkdirSync(to, { recursive: true });
+async function makePostgres(names: readonly string[], place: Place): Promise<GoldenCluster> {
+  const { scratch, to, key } = place;
   const server = await PostgresServer.start();
   try {
-    const env = { ...rootTokenEnv(scratch), RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
-    const nodes = await namedNodes(ids, { folder: scratch, args, env, strangers: [learner] });
-    const told = await tellAndStop(nodes);
+    const env = { ...prepare(place), RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
+    const nodes = await namedNodes(names, { folder: scratch, args, env, strangers: [learner] });
+    const start = ({ id }: NamedNode): Stores =>
+      new PostgresFixture(server, { schema: `raftdb_${id}` }).start(key === undefined ? [] : [key]);
+    const told = await eraseInTail(nodes, start, await tellAndStop(nodes));
     const found: { node: GoldenNode; state: GoldenState }[] = [];
-    for (const { id } of nodes) {
-      writeFileSync(join(to, `${id}.sql`), await schemaText(server, `raftdb_${id}`));
-      const fixture = new PostgresFixture(server, { schema: `raftdb_${id}` });
-      found.push(await readAndClose(fixture.start(), id));
-      await server.dropSchema(`raftdb_${id}`);
+    for (const node of nodes) {
+      writeFileSync(join(to, `${node.id}.sql`), await schemaText(server, `raftdb_${node.id}`));
+      found.push(await readAndClose(start(node), node.id));
     }
     return clusterOf(found, told);
   } finally {
     await server.stop();
   }
+}
+
+/** Creates the folders. @returns The variables that give the nodes their secrets. */
+function prepare({ scratch, to, key }: Place): Record<string, string> {
+  mkdirSync(scratch, { recursive: true });
+  mkdirSync(to, { recursive: true });
+  return { ...rootTokenEnv(scratch), ...encryptionEnv(scratch, key) };
+}
+
+/** Only for a single node: the files of a cluster stay as its crash left them. */
+async function eraseInTail(nodes: readonly NamedNode[], start: (node: NamedNode) => Stores, told: Told): Promise<Told> {
+  const node = at(nodes, 0);
+  return nodes.length > 1 ? told : { ...told, checksum: await appendErase(start(node), node.id, told.checksum) };
 }
 
 /**
@@ -161,6 +185,8 @@ async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): 
       await node.ready();
     }
     await first.json('/join', { method: 'POST', body: JSON.stringify({ id: learner, ...nameOf(learner) }) });
+    const level9 = new Level9(first, texts);
+    await level9.writeLeaks();
     const beginning = await tellBeginning(first, texts);
     const coordination = new Coordination(first, texts);
     const level6 = new Level6(first, texts, issuer);
@@ -170,6 +196,7 @@ async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): 
     await level6.writeAll('snapshot');
     await level7.writeAll('snapshot');
     await level8.writeAll('snapshot');
+    await level9.writeAll('snapshot');
     await writeJob(first, texts, 'snapshot');
     const { appliedIndex } = (await statusOf(first)).raft;
     for (let number = 0; !(await haveSnapshots(nodes, appliedIndex)); number += 1) {
@@ -182,6 +209,7 @@ async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): 
     await level6.writeAll('tail');
     await level7.writeAll('tail');
     await level8.writeAll('tail');
+    await level9.writeAll('tail');
     await writeJob(first, texts, 'tail');
     if (last !== first) {
       // The restart keeps its write-ahead log short.
@@ -191,7 +219,11 @@ async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): 
     }
     const end = await tellEnd(first, texts);
     await level7.readHistories();
-    const requests = [...beginning, ...[coordination, level6, level7, level8].flatMap((each) => each.requests), ...end];
+    const requests = [
+      ...beginning,
+      ...[coordination, level6, level7, level8, level9].flatMap((each) => each.requests),
+      ...end,
+    ];
     if (backupFolder !== undefined) {
       await writeBackups(first, backupFolder);
     }

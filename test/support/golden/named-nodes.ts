@@ -90,6 +90,16 @@ export function rootTokenEnv(folder: string): Record<string, string> {
   return { RAFTDB_ROOT_TOKEN_FILE: file };
 }
 
+/** Writes an encryption key into `folder`. @returns The variable that gives it to a node; none without a key. */
+export function encryptionEnv(folder: string, key: string | undefined): Record<string, string> {
+  if (key === undefined) {
+    return {};
+  }
+  const file = join(folder, 'data-keys');
+  writeFileSync(file, key, { mode: 0o600 });
+  return { RAFTDB_ENCRYPTION_KEY_FILE: file };
+}
+
 /**
  * Nodes that reach each other under their names.
  *

@@ -1,5 +1,5 @@
 import { loadState } from '../../../src/consensus/start/load-state.js';
-import type { Stores } from '../../../src/consensus/start/load-state.js';
+import type { LoadedState, Stores } from '../../../src/consensus/start/load-state.js';
 import { decodeConfiguration } from '../../../src/raft/index.js';
 import type { DurableState, Member } from '../../../src/raft/index.js';
 import { KeyValueStore, schemaLevel } from '../../../src/state-machine/index.js';
@@ -53,22 +53,16 @@ export interface GoldenVersion {
   readonly sqlite: GoldenCluster;
   readonly alone: GoldenCluster;
   readonly postgres: GoldenCluster;
+  /** Two single nodes in the folder `encrypted`, and the key of their data. Missing before 0.8.0. */
+  readonly encrypted?: { readonly key: string; readonly alone: GoldenCluster; readonly postgres: GoldenCluster };
 }
 
-/** Opens the data of a node as a start does and applies what its log holds: all of it was committed. */
+/** What the data of a node hold. */
 export async function readBack(
   stores: Stores,
   id: string,
 ): Promise<{ readonly node: GoldenNode; readonly state: GoldenState }> {
-  const store = new KeyValueStore();
-  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- a port is a shape, as for Nest
-  const { identity, durable } = await loadState(stores, store, id);
-  const snapshotIndex = durable.snapshot?.lastIncludedIndex ?? 0;
-  for (const { index, kind, timeMs, data } of durable.entries) {
-    if (kind === 'command' && index > snapshotIndex) {
-      store.apply({ index, timeMs, data });
-    }
-  }
+  const { store, identity, durable } = await replayStored(stores, id);
   const { instanceId, bootNumber, clusterId } = identity;
   return {
     node: { id, instanceId, bootNumber, ...placeOf(durable) },
@@ -81,6 +75,23 @@ export async function readBack(
       ...contentsOf(store),
     },
   };
+}
+
+/** Opens the data of a node as a start does and applies what its log holds: all of it was committed. */
+export async function replayStored(
+  stores: Stores,
+  id: string,
+): Promise<LoadedState & { readonly store: KeyValueStore }> {
+  const store = new KeyValueStore();
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- a port is a shape, as for Nest
+  const loaded = await loadState(stores, store, id);
+  const snapshotIndex = loaded.durable.snapshot?.lastIncludedIndex ?? 0;
+  for (const { index, kind, timeMs, data } of loaded.durable.entries) {
+    if (kind === 'command' && index > snapshotIndex) {
+      store.apply({ index, timeMs, data });
+    }
+  }
+  return { ...loaded, store };
 }
 
 export function contentsOf(store: KeyValueStore): Pick<GoldenState, 'keys' | 'schemas' | 'boundTokens'> {

@@ -44,7 +44,9 @@ async function tableText(server: PostgresServer, place: { schema: string; table:
     ...rows.map(({ text }) => `INSERT INTO "${table}" VALUES (${String(text)});`),
     ...(counter === undefined
       ? []
-      : [`SELECT setval(pg_get_serial_sequence('${table}', '${counter.name}'), ${rows.length});`]),
+      : [
+          `SELECT setval(pg_get_serial_sequence('${table}', '${counter.name}'), max("${counter.name}")) FROM "${table}";`,
+        ]),
     '',
   ].join('\n');
 }

@@ -145,6 +145,10 @@ export async function ask(node: NodeProcess, request: KeyedRequest, issuer?: Tes
     const stable = results.map((each) => (each.code === undefined ? each : { status: each.status, code: each.code }));
     return { ...request, status, answer: { results: stable } };
   }
+  if (path.startsWith('/erase/') && status === 200) {
+    // A retry gets the index of the latest erase.
+    return { ...request, status, answer: { oldest: (answer as { oldest: number }).oldest } };
+  }
   return { ...request, status, answer: status === 200 ? answer : { code: (answer as { code: unknown }).code } };
 }
 
