@@ -10,7 +10,7 @@ import { manual, valuesIn } from '../../tools/kubernetes/manual.js';
 import { apply, merged } from '../../tools/kubernetes/values.js';
 
 const heredoc = at(manual('kubernetes#Install'), 0).split('\n').slice(1, -1).join('\n');
-const installed: unknown = parse(heredoc.replace('$REPOSITORY', 'example.com/raftdb').replace('$TAG', '0.8.0'));
+const installed: unknown = parse(heredoc.replace('$REPOSITORY', 'example.com/raftdb').replace('$TAG', '0.9.0'));
 
 /** The installation of the manual, after further edits. */
 function renderWith(...edits: readonly object[]): Manifest[] {

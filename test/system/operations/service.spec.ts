@@ -22,7 +22,7 @@ const makeReleases = `set -e
 mkdir release
 tar -xzf raftdb-*.tar.gz -C release --strip-components=1
 rm raftdb-*.tar.gz
-for version in 0.8.0 0.9.0; do
+for version in 0.9.0 0.10.0; do
   sed -i 's/"version": "[^"]*"/"version": "'$version'"/' release/lib/package.json
   tar -c --use-compress-program='gzip -1' -f "raftdb-$version-linux-x64.tar.gz" release
   sha256sum "raftdb-$version-linux-x64.tar.gz" >"raftdb-$version-linux-x64.tar.gz.sha256"
@@ -92,8 +92,8 @@ describeWhereAllowed('the installation on a machine, as root', () => {
   it('unpacks a new version, which starts only once `current` leads there', async () => {
     const steps = operation('machines', 'Upgrade');
     await follow(steps.slice(0, 1));
-    expect(await copy.run('raftd --version')).toContain('0.8.0');
-    await copy.run(String(/ln -sfn \S+ \S+/.exec(at(steps, 1).script)));
     expect(await copy.run('raftd --version')).toContain('0.9.0');
+    await copy.run(String(/ln -sfn \S+ \S+/.exec(at(steps, 1).script)));
+    expect(await copy.run('raftd --version')).toContain('0.10.0');
   });
 });
