@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { OutcomeUnknownError } from '../../consensus/callers/consensus.errors.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
@@ -6,17 +5,14 @@ import type { LeaseId } from '../../state-machine/index.js';
 import type { Client } from '../context/request-context.js';
 import type { Gateway } from '../gateway/gateway.js';
 
-/**
- * Shortest time between the entries of a node, in milliseconds. A keepalive after a pause does not wait. An entry costs all nodes
- * as much as many keepalives do.
- */
-const intervalMs = 50;
+/** Longest wait for the previous entry, in milliseconds. One that is slow or lost must not cost other leases their time. */
+const waitMsMax = 50;
 
 /** Most keepalives in one entry. */
 const idsMax = 1000;
 
 /** A keepalive waits this much longer than its timeout, so that those with the same timeout get the error of their entry. */
-const slackMs = 2 * intervalMs;
+const slackMs = 2 * waitMsMax;
 
 interface Keepalive {
   readonly id: LeaseId;
@@ -28,11 +24,15 @@ interface Gathered {
   readonly ttlsMs: Promise<readonly (number | null)[]>;
 }
 
-/** Renews the leases of one client, many by one entry of the log. */
+/**
+ * Renews the leases of one client. The keepalives that arrive while an entry is on its way share the next one, because an entry costs
+ * all nodes as much as many keepalives do.
+ */
 export class Keepalives {
   private open: Gathered | null = null;
-  /** When the next entry may be made, by `performance.now()`. */
-  private nextMs = 0;
+  /** Resolves when the latest entry has its outcome. */
+  private previous: Promise<unknown> = Promise.resolve();
+  private pendingCount = 0;
 
   constructor(
     private readonly gateway: Gateway,
@@ -40,8 +40,8 @@ export class Keepalives {
   ) {}
 
   /** Whether it equals a new one, so that forgetting it changes nothing. */
-  isIdleAt(nowMs: number): boolean {
-    return this.open === null && this.nextMs <= nowMs;
+  get isIdle(): boolean {
+    return this.pendingCount === 0;
   }
 
   /** @returns The whole time of the lease, null if it has ended, or the client may not renew it. @throws ConsensusError. */
@@ -49,6 +49,8 @@ export class Keepalives {
     if (this.open === null || this.open.keepalives.length >= idsMax) {
       const keepalives: Keepalive[] = [];
       this.open = { keepalives, ttlsMs: this.propose(keepalives) };
+      this.pendingCount += 1;
+      this.previous = Promise.allSettled([this.open.ttlsMs]).then(() => (this.pendingCount -= 1));
     }
     const place = this.open.keepalives.push({ id, options }) - 1;
     const ttlsMs = await withinTime(this.open.ttlsMs, options.timeoutMs + slackMs);
@@ -60,8 +62,7 @@ export class Keepalives {
 
   /** The entry has the longest timeout of its keepalives. */
   private async propose(keepalives: readonly Keepalive[]): Promise<readonly (number | null)[]> {
-    await pause(Math.max(0, this.nextMs - performance.now()));
-    this.nextMs = performance.now() + intervalMs;
+    await withinTime(this.previous, waitMsMax);
     if (this.open?.keepalives === keepalives) {
       this.open = null;
     }

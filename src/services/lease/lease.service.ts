@@ -120,9 +120,8 @@ export class LeaseService {
   }
 
   private forgetIdleActors(): void {
-    const nowMs = performance.now();
     for (const [actor, keepalives] of this.keepalives) {
-      if (keepalives.isIdleAt(nowMs)) {
+      if (keepalives.isIdle) {
         this.keepalives.delete(actor);
       }
     }
