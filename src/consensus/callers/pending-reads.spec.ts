@@ -87,6 +87,18 @@ describe('PendingReads', () => {
     expect(settled.isReady).toBe(true);
   });
 
+  it('refuses the reader of the highest revision above its limit', () => {
+    const { reads } = newReads(3);
+    const waits = [9, 1e9, 7, 3].map((revision) => {
+      const { settled, caller } = newCaller();
+      reads.addRevision(revision, caller, 100);
+      return settled;
+    });
+    reads.recordApplied(6, 7);
+    expect(waits.map(({ isReady }) => isReady)).toEqual([false, false, true, true]);
+    expect(waits[1]?.code).toBe('OVERLOADED');
+  });
+
   it('refuses readers above its limit', () => {
     const { reads, ask } = newReads(2);
     ask();

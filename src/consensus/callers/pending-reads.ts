@@ -34,6 +34,7 @@ export class PendingReads {
   private queued: Reader[] = [];
   private readonly asked = new SequenceMap<Group>();
   private applyWaits: ApplyWait[] = [];
+  /** Lowest revision first. */
   private revisionWaits: RevisionWait[] = [];
   private askedCount = 0;
 
@@ -57,14 +58,16 @@ export class PendingReads {
     this.queued.push({ caller, deadlineMs, confirmation });
   }
 
-  /** Resolves the caller once the state machine has this revision. */
+  /** Resolves the caller once the state machine has this revision. Where too many wait, the highest revision gives way. */
   addRevision(revision: number, caller: Caller<void>, deadlineMs: number): void {
     if (this.applied.revision >= revision) {
       caller.resolve();
-    } else if (this.revisionWaits.length >= this.countMax) {
-      caller.reject(new OverloadedError('too many reads are pending on this node'));
-    } else {
-      this.revisionWaits.push({ caller, deadlineMs, revision });
+      return;
+    }
+    const waits = this.revisionWaits;
+    waits.splice(waits.findLastIndex((wait) => wait.revision <= revision) + 1, 0, { caller, deadlineMs, revision });
+    if (waits.length > this.countMax) {
+      waits.pop()?.caller.reject(new OverloadedError('too many reads are pending on this node'));
     }
   }
 
@@ -111,12 +114,8 @@ export class PendingReads {
         wait.reader.caller.resolve();
       });
     }
-    if (this.revisionWaits.length > 0) {
-      const ready = this.revisionWaits.filter((wait) => wait.revision <= revision);
-      this.revisionWaits = this.revisionWaits.filter((wait) => wait.revision > revision);
-      ready.forEach((wait) => {
-        wait.caller.resolve();
-      });
+    while ((this.revisionWaits[0]?.revision ?? Infinity) <= revision) {
+      this.revisionWaits.shift()?.caller.resolve();
     }
   }
 
