@@ -10,6 +10,7 @@ export {
   ResumableResponse,
 } from './responses/http-response.js';
 export type { BodyText, BodyWriter, HeaderList } from './responses/http-response.js';
+export { SMALL_BODY_BYTES } from './connections/byte-budget.js';
 export { Connection } from './connections/connection.js';
 export type { ResponseBuffer } from './connections/response-buffer.js';
 export { copyIfCapacity, joinIfCapacity, reserveCapacity, withCapacity } from './responses/backpressure.js';

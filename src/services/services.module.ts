@@ -13,6 +13,7 @@ import { Admission } from './gateway/admission.js';
 import { Expiries } from './gateway/expiries.js';
 import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
+import { RevisionWaits } from './gateway/revision-waits.js';
 import { LagMonitor } from './health/lag-monitor.js';
 import { ProbeService } from './health/probe.service.js';
 import { JwtVerifier } from './jwt/jwt-verifier.js';
@@ -59,6 +60,7 @@ const exported = [
   QuotaService,
   ReadBarrier,
   RestoreService,
+  RevisionWaits,
   SchemaService,
   TokenService,
   TxnService,

@@ -25,7 +25,8 @@ type WaitingContext = Pick<RequestContext, 'deadline' | 'timeline' | 'isGone'>;
  * Decides when a write may begin on this node (ADR 29). Bulk writes share one {@link WriteBudget}, and batched writes another. Small
  * and urgent writes never wait, and can use the capacity for pending writes that those budgets leave.
  *
- * Both methods throw Problem OVERLOADED if the write is not admitted within half of `Deadline.queueMs`.
+ * A write waits for at most half of `Deadline.queueMs`, and only while it would still have the time to finish. Then it gets Problem
+ * OVERLOADED, or at once if the writes ahead of it will take longer than that.
  */
 @Injectable()
 export class Admission {
@@ -43,11 +44,15 @@ export class Admission {
     this.batched = new WriteBudget({ cost: count, count: Infinity });
   }
 
-  /** Admits a request before `write` parses it, because parsed keys take many times the memory of their text. */
+  /**
+   * Admits a request before `write` parses it, because parsed keys take many times the memory of their text.
+   *
+   * @param write - Has its share until it settles, or until it calls `release`.
+   */
   admitBody<T>(
     context: WaitingContext & { readonly body: Uint8Array },
     content: keyof typeof smallBytesMax,
-    write: () => Promise<T>,
+    write: (release?: () => void) => Promise<T>,
   ): Promise<T> {
     const { body } = context;
     if (body.length <= smallBytesMax[content]) {
@@ -66,15 +71,24 @@ export class Admission {
     context: WaitingContext,
     budget: WriteBudget,
     cost: number,
-    write: () => Promise<T>,
+    write: (release: () => void) => Promise<T>,
   ): Promise<T> {
     if (!budget.tryTake(cost)) {
       await this.waitForShare(context, budget, cost);
     }
+    const admittedMs = performance.now();
+    let hasShare = true;
+    const release = (): void => {
+      if (hasShare) {
+        hasShare = false;
+        budget.writeMs = performance.now() - admittedMs;
+        budget.release(cost);
+      }
+    };
     try {
-      return await write();
+      return await write(release);
     } finally {
-      budget.release(cost);
+      release();
     }
   }
 
@@ -88,7 +102,10 @@ export class Admission {
         this.raft.recordRefusal(budget === this.batched ? cost : 1);
         reject(overloaded);
       };
-      if (budget.waiting.size >= this.settings.proposalsPendingMax) {
+      const { queueMs, timeoutMs } = context.deadline;
+      // A write can take twice as long as the one before, because it may have to wait for a sync that has just begun.
+      const waitMs = Math.max(0, Math.min(queueMs / 2, timeoutMs - 2 * budget.writeMs));
+      if (budget.waiting.size >= this.settings.proposalsPendingMax || budget.expectedWaitMs(cost) > waitMs) {
         // Clients that retry at once could otherwise keep this turn of the event loop from ending.
         setImmediate(refuse);
         return;
@@ -101,7 +118,7 @@ export class Admission {
         }
         refuse();
       };
-      const timer = setTimeout(giveUp, context.deadline.queueMs / 2);
+      const timer = setTimeout(giveUp, waitMs);
       const start = (): void => {
         clearTimeout(timer);
         if (context.isGone()) {

@@ -14,8 +14,20 @@ export interface WaitingWrite {
 export class WriteBudget {
   /** Oldest first. */
   readonly waiting = new Set<WaitingWrite>();
+  /** How long the latest write has kept its share. */
+  writeMs = 0;
+  private readonly left: { cost: number; count: number };
 
-  constructor(private readonly left: { cost: number; count: number }) {}
+  constructor(private readonly total: Readonly<Record<'cost' | 'count', number>>) {
+    this.left = { ...total };
+  }
+
+  /** How long it takes to admit the waiting writes that a write of this cost would not overtake. */
+  expectedWaitMs(cost: number): number {
+    const ahead = [...this.waiting].filter((write) => write.cost <= cost);
+    const rounds = ahead.reduce((sum, write) => sum + Math.min(1, write.cost / this.total.cost), 0);
+    return rounds * this.writeMs;
+  }
 
   /** @returns False if the budget is used up. Otherwise the caller must call {@link release} with the same cost. */
   tryTake(cost: number): boolean {

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import type { Settings } from '../../../src/config/table/settings.js';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
@@ -87,4 +87,35 @@ test('batches do not wait for bulk writes, and one that fails returns its room',
   void send('bulk', value(10));
   await expect(admission.admitBatch(call, 2, () => Promise.reject(new Error('lost')))).rejects.toThrow('lost');
   expect(await admission.admitBatch(call, 2, () => Promise.resolve('written'))).toBe('written');
+});
+
+afterEach(() => {
+  jest.useRealTimers();
+});
+
+test.each([
+  [1600, 5000],
+  [3000, 5000],
+  [1600, 2000],
+])('at four times the capacity, batches of %d ms finish within %d ms or are refused', async (writeMs, timeoutMs) => {
+  jest.useFakeTimers();
+  const scheduler = new SliceScheduler({ nowMs: () => 0 });
+  scheduler.enqueue = (_kind, step) => void Promise.resolve().then(step);
+  const { admission } = setUp(400, scheduler);
+  const write = () => new Promise((resolve) => setTimeout(resolve, writeMs));
+  const ends: Promise<{ isWritten: boolean; ms: number }>[] = [];
+  // Eight batches of 50 writes fit at a time.
+  for (let count = 0; count < 20 * 32; count += 1) {
+    const startMs = performance.now();
+    const end = (isWritten: boolean) => () => ({ isWritten, ms: performance.now() - startMs });
+    const call = { deadline: new Deadline(timeoutMs), isGone: () => false };
+    ends.push(admission.admitBatch(call, 50, write).then(end(true), end(false)));
+    await jest.advanceTimersByTimeAsync(writeMs / 32);
+  }
+  await jest.advanceTimersByTimeAsync(2 * timeoutMs);
+  const late = (await Promise.all(ends)).slice(10 * 32);
+  const [written, refused] = [late.filter(({ isWritten }) => isWritten), late.filter(({ isWritten }) => !isWritten)];
+  expect(written.length).toBeGreaterThan(0.9 * 10 * 8);
+  expect(Math.max(...written.map(({ ms }) => ms))).toBeLessThan(timeoutMs);
+  expect(refused.filter(({ ms }) => ms < 100).length).toBeGreaterThan(0.8 * refused.length);
 });

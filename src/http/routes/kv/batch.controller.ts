@@ -4,6 +4,7 @@ import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { Admission } from '../../../services/gateway/admission.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { RevisionWaits } from '../../../services/gateway/revision-waits.js';
 import { BatchService } from '../../../services/kv/batch.service.js';
 import { KeyService } from '../../../services/kv/key.service.js';
 import {
@@ -13,6 +14,7 @@ import {
   ParsedRequest,
   reserveCapacity,
   RoutePolicy,
+  SMALL_BODY_BYTES,
   withCapacity,
 } from '../../index.js';
 import type { HttpResponse, ApiRequest } from '../../index.js';
@@ -34,6 +36,7 @@ export class BatchController {
     private readonly batches: BatchService,
     private readonly keys: KeyService,
     private readonly admission: Admission,
+    private readonly revisionWaits: RevisionWaits,
     private readonly routing: LeaderRouting,
     private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -44,17 +47,23 @@ export class BatchController {
   @RoutePolicy({ access: 'token' })
   runBatch(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request, 'give each write its own ifRevision');
-    return this.admission.admitBody(request, 'batch', () => {
+    return this.admission.admitBody(request, 'batch', (release) => {
       const batch = batchOf(request, this.settings.valueBytesMax);
       const freshness = freshnessOf(request.query);
-      const respond = (): Promise<HttpResponse> => this.run(request, batch, freshness);
+      const respond = (): Promise<HttpResponse> => this.run(request, batch, freshness, release);
       return hasWrites(batch)
         ? this.routing.serve(request, respond)
         : this.routing.serveRead(request, freshness, respond);
     });
   }
 
-  private async run(request: ApiRequest, batch: Batch, freshness: Freshness): Promise<HttpResponse> {
+  /** @param release - Returns the batch's share of the bulk writes. */
+  private async run(
+    request: ApiRequest,
+    batch: Batch,
+    freshness: Freshness,
+    release?: () => void,
+  ): Promise<HttpResponse> {
     const { reads, writes, invalid } = batch;
     const idempotency = idempotencyOf(request, {
       resource: '/batch',
@@ -72,6 +81,11 @@ export class BatchController {
       return results.response();
     }
     try {
+      const { minRevision } = freshness;
+      if (minRevision > 0 && request.body.length > SMALL_BODY_BYTES) {
+        release?.();
+        await this.revisionWaits.wait(request, { minRevision, bytes: request.body.length });
+      }
       return await this.read(request, { reads, freshness, results });
     } catch (error) {
       const problem = expectedProblem(error);
