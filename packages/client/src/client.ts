@@ -200,6 +200,10 @@ export interface RestoreOptions extends RetryOptions {
  * `timeoutMs`. A call whose time ends in the queue fails with `UNREACHABLE` and changes nothing. While all nodes are
  * unavailable, the calls take turns to retry, about twice a second. As soon as one succeeds, all continue.
  *
+ * If a call times out in the queue although the nodes respond, the program makes more calls than the cluster serves.
+ * Until the queue is empty again, it then keeps only as many calls as can be served in half of their timeout. Each new
+ * call pushes out the oldest, which fails with `OVERLOADED` and changes nothing.
+ *
  * Batches, locks and renewals have connections of their own, so a burst of writes cannot make you lose a lock. Each
  * watch takes one more, and so does the repetition of a silent request. With hundreds of locks in use, a client can
  * open several hundred connections. With TLS, each new one costs a handshake. If many connections break while the

@@ -19,6 +19,7 @@ import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
 import type { Namespace } from './namespace.js';
 import { getOperation } from './operations.js';
+import { awaitedRevision } from './requests/call.js';
 import type { Call, CallOptions, Operation } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
 import { isBytes } from './values/bytes.js';
@@ -292,9 +293,9 @@ export class Reader extends Writer {
   }
 }
 
-function readCall(path: string, { signal, timeoutMs, minRevision }: ReadOptions, operation?: Operation): Call {
+function readCall(path: string, { signal, timeoutMs }: ReadOptions, operation?: Operation): Call {
   return {
-    kind: minRevision === undefined ? 'read' : 'waitingRead',
+    kind: awaitedRevision(path) > 0 ? 'waitingRead' : 'read',
     method: 'GET',
     path,
     signal,

@@ -2,6 +2,7 @@ import type { RaftdbClient } from '../client.js';
 import { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
+import { awaitedRevision } from '../requests/call.js';
 import type { Kind } from '../requests/kinds.js';
 import { explainIncrement } from '../values/older-nodes.js';
 import { mentionsIncrement } from '../values/sums.js';
@@ -79,7 +80,7 @@ function isIncrement({ target: { path }, request }: Exchange): boolean {
 
 /** Leases and locks get the client's reserved connections, so that a burst of writes costs no caller its lock. */
 function kindOf({ call: { method }, target }: Exchange): Kind {
-  if (target.has('min-revision') || target.has('revision')) {
+  if (awaitedRevision(target.text) > 0) {
     return 'waitingRead';
   }
   if (/^\/(?:lease|lock)\//.test(target.path)) {

@@ -118,3 +118,9 @@ export function bodyBytesOf({ body = '' }: Call): number {
 export function routeOf(path: string): string {
   return /^\/([^/?]*)/.exec(path)?.[1] ?? '';
 }
+
+/** The revision for which a node holds a request back, by its `min-revision` and `revision`; 0 if there is none. */
+export function awaitedRevision(path: string): number {
+  const named = path.includes('revision=') ? [...path.matchAll(/[?&](?:min-)?revision=(\d+)/g)] : [];
+  return named.reduce((highest, [, digits]) => Math.max(highest, Number(digits)), 0);
+}

@@ -23,6 +23,8 @@ export interface Limits {
   readonly waitsWhenLimited: boolean;
   /** Whether the wait in a queue that the store keeps serving is left out too. */
   readonly waitsWhenQueued: boolean;
+  /** What the attempts of similar calls take. */
+  readonly pace: { readonly recentAttemptMs: number };
   readonly onExtended?: ((ms: number) => void) | undefined;
 }
 
@@ -86,6 +88,11 @@ export class Deadline {
   /** Whether an attempt may start after a pause of `pauseMs`. */
   allows(pauseMs: number): boolean {
     return pauseMs < this.leftMs;
+  }
+
+  /** Whether an attempt after such a pause would have as much time as those of similar calls take. */
+  allowsWhole(pauseMs: number): boolean {
+    return this.allows(pauseMs + this.limits.pace.recentAttemptMs);
   }
 
   /** The limits of an attempt that starts at `nowMs`, as a transport takes them. */

@@ -1,5 +1,5 @@
 import type { HttpRequest } from '../transport/transport.js';
-import type { Lane } from './pool.js';
+import type { Lane } from './pools/lanes.js';
 
 /** How the calls of one kind are queued, limited and repeated. */
 export interface Rules {
@@ -36,7 +36,7 @@ export interface Rules {
 
 const table = {
   read: { lane: 'calls', ifLost: 'race', isRead: true },
-  /** A read with `minRevision`. */
+  /** A read with `minRevision` or `revision`. */
   waitingRead: { lane: 'waitingReads', ifLost: 'race' },
   /** A `request()` of a batch with `min-revision`. It may contain writes without an idempotency key. */
   waitingBatch: { lane: 'waitingReads', ifLost: 'wait' },

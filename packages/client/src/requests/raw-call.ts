@@ -1,4 +1,4 @@
-import { routeOf } from './call.js';
+import { awaitedRevision, routeOf } from './call.js';
 import type { Call, CallOptions, Method } from './call.js';
 import type { Kind } from './kinds.js';
 import type { Requester } from './requester.js';
@@ -47,7 +47,7 @@ function kindOf(method: Method, path: string, hasKey: boolean): Kind {
   if (/[?&]wait=/.test(path)) {
     return 'longPoll';
   }
-  if (/^\/batch.*[?&]min-revision=/.test(path)) {
+  if (routeOf(path) === 'batch' && awaitedRevision(path) > 0) {
     return 'waitingBatch';
   }
   // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
@@ -71,5 +71,5 @@ function readKindOf(path: string): Kind {
   if (path.startsWith('/lease/')) {
     return 'healthCheck';
   }
-  return /[?&]min-revision=/.test(path) ? 'waitingRead' : 'read';
+  return awaitedRevision(path) > 0 ? 'waitingRead' : 'read';
 }

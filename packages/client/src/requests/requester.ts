@@ -8,26 +8,27 @@ import type { LoopContext } from './attempts/attempt-loop.js';
 import type { Parser, Result, Success } from './attempts/attempt.js';
 import { ClockRefusals } from './attempts/clock-refusal.js';
 import { LogClock } from './attempts/expiry.js';
-import { Outage } from './attempts/outage.js';
+import { isUnavailable, Outage } from './attempts/outage.js';
 import { guessedRacesMax } from './attempts/race.js';
 import { Sender } from './attempts/sender.js';
 import type { SenderOptions } from './attempts/sender.js';
 import { withoutBatches } from './batching/channel.js';
 import type { Channel } from './batching/channel.js';
 import { Combiner } from './batching/combiner.js';
-import { clusterIdHeader } from './call.js';
+import { awaitedRevision, clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import { Failover } from './failover/failover.js';
 import type { SearchOptions } from './failover/node-search.js';
 import { rulesOf } from './kinds.js';
-import { NamedPools, ticketRequestsMax, waitersPerLockMax } from './named-pools.js';
 import { WriteOrder } from './ordering/write-order.js';
 import type { ClientLimits } from './ordering/write-order.js';
-import { laneSizes, Pool } from './pool.js';
-import type { Lane } from './pool.js';
+import { newPool } from './pools/lanes.js';
+import type { Lane } from './pools/lanes.js';
+import { NamedPools, ticketRequestsMax, waitersPerLockMax } from './pools/named-pools.js';
+import { Pool } from './pools/pool.js';
 import { ResponseStream } from './response-stream.js';
-import { isFromNode, limitOf } from './verdict.js';
+import { isFromNode, isTimeout, limitOf } from './verdict.js';
 
 export interface RequesterOptions extends SenderOptions, SearchOptions, ClientLimits, Pick<LoopContext, 'onAttempt'> {
   /** Whether a silent node may be left before `attemptMs`. */
@@ -198,23 +199,24 @@ export class Requester {
   }
 
   private perform(call: Call, parser: Parser): Promise<Success> {
-    const { timeoutMs = this.options.timeoutMs, waitMs = 0, after, signal } = call;
+    const { timeoutMs = this.options.timeoutMs, waitMs = 0, after, signal, onExtended } = call;
     const { lane, waitsWhenQueued = false, attemptMs: attemptMsMax = Infinity } = rulesOf(call);
     const attemptMs = Math.min(attemptMsMax, this.options.attemptMs);
     const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
-    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, onExtended: call.onExtended };
-    const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
     const pool = this.poolOf(lane);
+    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, pace: pool, onExtended };
+    const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
     const send = (): Promise<Success> => new AttemptLoop(call, parser, deadline, this.loopContext).run();
+    const revision = lane === 'waitingReads' ? awaitedRevision(call.path) : 0;
     return after === undefined
-      ? pool.run(send, deadline, signal)
-      : this.scope.settlesWithin(after, timeoutMs / 2, signal).then(() => pool.run(send, deadline, signal));
+      ? pool.run(send, deadline, signal, revision)
+      : this.scope.settlesWithin(after, timeoutMs / 2, signal).then(() => pool.run(send, deadline, signal, revision));
   }
 
   private poolOf(lane: Lane): Pool {
     let pool = this.pools.get(lane);
     if (pool === undefined) {
-      pool = new Pool(this.scope, laneSizes[lane], lane === 'renewals' ? 'deadline' : 'arrival', () => this.obstacle);
+      pool = newPool(lane, this.scope, () => this.obstacle);
       this.pools.set(lane, pool);
     }
     return pool;
@@ -223,18 +225,31 @@ export class Requester {
   /** Keeps what an attempt has shown for the calls that wait. */
   private recordResult(call: Call, result: Result): void {
     const failed = 'error' in result ? result : null;
+    if (failed !== null && call.signal?.aborted === true && !isFromNode(failed.error)) {
+      return;
+    }
+    const pool = this.poolOf(rulesOf(call).lane);
+    const { sentMs } = result.attempt;
+    const nowMs = this.scope.runtime.nowMs();
     if (failed !== null && !isFromNode(failed.error)) {
-      this.obstacle = call.signal?.aborted === true ? this.obstacle : failed.error;
+      this.obstacle = failed.error;
+      pool.failedMs = nowMs;
+      if (isTimeout(failed.error)) {
+        pool.recordAttempt(nowMs - sentMs);
+      }
       return;
     }
     this.obstacle = null;
-    const pool = this.poolOf(rulesOf(call).lane);
     this.options.endpoints.isConfirmed = true;
+    pool.respondedMs = nowMs;
     if (failed === null || failed.next === 'stop') {
-      pool.servedMs = Math.max(pool.servedMs, result.attempt.sentMs);
+      pool.servedMs = Math.max(pool.servedMs, sentMs);
+      pool.recordAttempt(nowMs - sentMs);
       this.loopContext.outage.end();
     } else if (limitOf(failed.error) !== null) {
-      pool.limitedMs = this.scope.runtime.nowMs();
+      pool.limitedMs = nowMs;
+    } else if (isUnavailable(failed)) {
+      pool.failedMs = nowMs;
     }
   }
 }

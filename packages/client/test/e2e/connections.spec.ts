@@ -7,7 +7,7 @@ import { ProcessCluster, quickBootstrap, stableLeader } from '../../../../test/s
 import { until } from '../../../../test/support/eventually.js';
 import { RaftdbClient } from '../../src/index.js';
 import type { HeldLock, HttpRequest, Transport } from '../../src/index.js';
-import { laneSizes } from '../../src/requests/pool.js';
+import { laneSizes } from '../../src/requests/pools/lanes.js';
 import { defaultTransport } from '../../src/transport/default-transport.js';
 import { shiftWallClock } from '../support/clock.js';
 import { withSend } from '../support/with-send.js';

@@ -4,7 +4,7 @@ import { Deferred } from '../../../../src/lib/deferred.js';
 import { Random } from '../../../../src/lib/random.js';
 import { FetchTransport } from '../../src/index.js';
 import type { ClientOptions, HttpRequest, RaftdbClient } from '../../src/index.js';
-import { laneSizes } from '../../src/requests/pool.js';
+import { laneSizes } from '../../src/requests/pools/lanes.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
 import { startVirtualClock, stopVirtualClock } from '../support/clock.js';

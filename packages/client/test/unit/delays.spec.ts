@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { HeldLease, RaftdbClient } from '../../src/index.js';
-import { laneSizes } from '../../src/requests/pool.js';
+import { laneSizes } from '../../src/requests/pools/lanes.js';
 import {
   openResponse,
   outcomeAfter,

@@ -73,7 +73,9 @@ export class AttemptLoop {
     const { verdicts } = this.retries;
     // A stalled attempt or one that has got the log time shows that a node responds.
     const takesTurns = failed === verdicts.at(-1) && failed.isStalled !== true && outage.recordFailure(verdicts);
-    if (!deadline.allows(ms) || race.isDecided) {
+    // Under overload, an attempt with too little time would turn a refusal into an unknown outcome.
+    const isInTime = failed.error.code === 'OVERLOADED' ? deadline.allowsWhole(ms) : deadline.allows(ms);
+    if (!isInTime || race.isDecided) {
       return false;
     }
     const waiting = scope.child(call.signal);

@@ -100,6 +100,6 @@ export class Outage {
 }
 
 /** A node that is overloaded, redirects, limits this client or rejects an expiry keeps the connection, and serves other calls. */
-function isUnavailable({ error, next }: Verdict): boolean {
+export function isUnavailable({ error, next }: Verdict): boolean {
   return next === 'elsewhere' && error.code !== 'OVERLOADED' && (error.status ?? 500) >= 500;
 }

@@ -6,7 +6,7 @@ import type { Finding } from '../failover/node-search.js';
 import { TrackedAttempt } from '../failover/tracked-attempt.js';
 import { rulesOf } from '../kinds.js';
 import { isConclusive } from '../outcome.js';
-import type { Pool } from '../pool.js';
+import type { Pool } from '../pools/pool.js';
 import type { Attempt, Failed, Result } from './attempt.js';
 import { failedOf } from './sender.js';
 import type { Sender } from './sender.js';

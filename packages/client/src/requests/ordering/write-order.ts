@@ -3,7 +3,7 @@ import { largeBatchMs } from '../batching/batch-size.js';
 import type { Call, WriteTargets } from '../call.js';
 import { PendingWrites } from './pending-writes.js';
 import { WaitLimit } from './wait-limit.js';
-import type { WaitingClient } from './wait-limit.js';
+import type { Pace, WaitingClient } from './wait-limit.js';
 
 /** The queues count as moving for this long after a write ahead of others has succeeded: twice the time of a large batch. */
 const movingMs = 2 * largeBatchMs;
@@ -46,6 +46,7 @@ interface Waiting {
  */
 export class WriteOrder {
   private readonly pending = new PendingWrites<Write>();
+  private readonly pace: Pace = { tooShortMs: 0 };
   private movedMs = -Infinity;
 
   constructor(
@@ -76,9 +77,9 @@ export class WriteOrder {
     // The writes ahead may be backing off at a limit, which does not count with `waitWhenLimited`.
     const timeoutMs = call.timeoutMs ?? (waitWhenLimited ? Infinity : this.client.timeoutMs);
     // The order must not fail a burst that would succeed in parallel, unless the program has set a limit.
-    const mayWaitLonger = (): boolean =>
-      call.timeoutMs === undefined && !hasOwnTimeout && scope.runtime.nowMs() - this.movedMs < movingMs;
-    const limit = new WaitLimit(this.client, call, timeoutMs, mayWaitLonger);
+    const hasLimit = call.timeoutMs !== undefined || hasOwnTimeout;
+    const mayWaitLonger = (): boolean => !hasLimit && scope.runtime.nowMs() - this.movedMs < movingMs;
+    const limit = new WaitLimit(this.client, call, timeoutMs, mayWaitLonger, hasLimit ? this.pace : null);
     return limit.scope.run(() =>
       limit.scope.wait<unknown>((resolve) => {
         write.waiting = { call, limit, parser, resolve };

@@ -25,6 +25,14 @@ export class LinkedList<Item extends Linked<Item>> {
     this.size -= 1;
   }
 
+  /** Equal items keep their order. */
+  sort(compare: (left: Item, right: Item) => number): void {
+    for (const item of [...this].sort(compare)) {
+      this.remove(item);
+      this.insertAfter(this.last, item);
+    }
+  }
+
   /** The current item may be removed meanwhile. */
   *[Symbol.iterator](): Generator<Item, void> {
     for (let item = this.first; item !== null;) {

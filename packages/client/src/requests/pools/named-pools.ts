@@ -1,6 +1,6 @@
-import type { Scope } from '../lifetime/scope.js';
-import type { Signal } from '../lifetime/signals.js';
-import type { Cancel } from '../runtime.js';
+import type { Scope } from '../../lifetime/scope.js';
+import type { Signal } from '../../lifetime/signals.js';
+import type { Cancel } from '../../runtime.js';
 import { Pool } from './pool.js';
 
 /** So many callers of one client wait for a lock at the store, each on a connection. Further ones wait for their turn in the client. */
