@@ -45,7 +45,10 @@ Flags are shown with their defaults.
              the longest stall by one request, and PUT beside lock waiters, at these sizes and ten times them
              --only stalls,waiters --keys 1000000 --waiters 2000 --scales 1,10 --blocks 3 --seconds 2
   overload   writes at twice the maximum rate; a follower that is stopped or killed
-             --seconds 10 --connections 3000 --blocks 3
+             --only flood,followers --seconds 10 --connections 3000 --blocks 3
+             writes at a multiple of the capacity that do not wait for earlier ones, beside a lock and a lease; --from FOLDER measures that build
+             --only open-loop --times 4 --load-seconds 45 --writes puts,batches,transactions --callers client,rest
+             --disk-ms 800,0 is added to each write of the log; --clients 1 --timeout-ms 0 (the default of the caller)
   fairness   the latency of one client, alone and beside another that offers ten times its rate limit
              --rate 500 --blocks 3 --seconds 3 --lead-in 1
   snapshot   writes to one node while it takes snapshots, beside writes while it takes none

@@ -1,4 +1,4 @@
-import { command } from './command.js';
+import { commandOfParts } from './command.js';
 import type { Findings } from './command.js';
 import { atLeast, atMost, medians } from './figures.js';
 import { inTurns, runBlock } from './load/block.js';
@@ -6,6 +6,7 @@ import type { Block } from './load/block.js';
 import type { Load } from './load/requests.js';
 import { offer } from './load/send.js';
 import { put, requestsOf } from './load/workloads.js';
+import { openLoop, openLoopDefaults } from './overload/open-loop.js';
 import { cpuTimeUs, memoryOf } from './processes.js';
 import { withRaftdb } from './systems/raftdb.js';
 import type { RaftdbCluster } from './systems/raftdb.js';
@@ -15,15 +16,16 @@ const MAXIMUM_CLIENTS = 256;
 const TIMES_MAXIMUM = 2;
 const BLOCK_SECONDS = 3;
 
-const defaults = { seconds: 10, connections: 3000, blocks: 3 };
+const defaults = { seconds: 10, connections: 3000, blocks: 3, ...openLoopDefaults };
 
-/** Three nodes under twice their maximum rate of writes, and with a follower that is stopped or killed. */
-export const overload = command(defaults, (flags) =>
-  withRaftdb({}, async (cluster) => {
-    const flood = await floodLeader(cluster, flags);
-    const followers = await loseFollowers(cluster, flags.blocks);
-    return { tables: { ...flood.tables, ...followers.tables }, goals: [...flood.goals, ...followers.goals] };
-  }),
+/** Three nodes under more writes than they can store, and with a follower that is stopped or killed. */
+export const overload = commandOfParts(
+  {
+    flood: (flags) => withRaftdb({}, (cluster) => floodLeader(cluster, flags)),
+    followers: ({ blocks }) => withRaftdb({}, (cluster) => loseFollowers(cluster, blocks)),
+    'open-loop': openLoop,
+  },
+  defaults,
 );
 
 async function floodLeader(

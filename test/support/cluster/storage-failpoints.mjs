@@ -4,16 +4,17 @@
  *
  * CHAOS_FAILPOINT_FILE names a file that says at which statement what happens; see failpoints.ts for its form. While
  * the file CHAOS_NO_SPACE_FILE exists, the volume of the data looks full. While that name with `.held` exists, snapshots wait.
+ * CHAOS_PROGRAM names the program if it is that of another checkout, which has its own SQLite.
  */
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
-const { CHAOS_FAILPOINT_FILE: failpointFile, CHAOS_NO_SPACE_FILE: fullFile } = process.env;
+const { CHAOS_FAILPOINT_FILE: failpointFile, CHAOS_NO_SPACE_FILE: fullFile, CHAOS_PROGRAM: program } = process.env;
 
 if (failpointFile !== undefined) {
-  wrapStatements(createRequire(import.meta.url)('better-sqlite3'), failpointFile);
+  wrapStatements(createRequire(program ?? import.meta.url)('better-sqlite3'), failpointFile);
 }
 if (fullFile !== undefined) {
   wrapFreeSpace(fullFile);
