@@ -23,8 +23,8 @@ export interface Limits {
   readonly waitsWhenLimited: boolean;
   /** Whether the wait in a queue that the store keeps serving is left out too. */
   readonly waitsWhenQueued: boolean;
-  /** What the attempts of similar calls take. */
-  readonly pace: { readonly recentAttemptMs: number };
+  /** See `Pool.neededMs`. */
+  readonly pool: { readonly neededMs: number };
   readonly onExtended?: ((ms: number) => void) | undefined;
 }
 
@@ -92,7 +92,7 @@ export class Deadline {
 
   /** Whether an attempt after such a pause would have as much time as those of similar calls take. */
   allowsWhole(pauseMs: number): boolean {
-    return this.allows(pauseMs + this.limits.pace.recentAttemptMs);
+    return this.allows(pauseMs + this.limits.pool.neededMs);
   }
 
   /** The limits of an attempt that starts at `nowMs`, as a transport takes them. */

@@ -8,7 +8,7 @@ import type { LoopContext } from './attempts/attempt-loop.js';
 import type { Parser, Result, Success } from './attempts/attempt.js';
 import { ClockRefusals } from './attempts/clock-refusal.js';
 import { LogClock } from './attempts/expiry.js';
-import { isUnavailable, Outage } from './attempts/outage.js';
+import { Outage } from './attempts/outage.js';
 import { guessedRacesMax } from './attempts/race.js';
 import { Sender } from './attempts/sender.js';
 import type { SenderOptions } from './attempts/sender.js';
@@ -28,7 +28,7 @@ import type { Lane } from './pools/lanes.js';
 import { NamedPools, ticketRequestsMax, waitersPerLockMax } from './pools/named-pools.js';
 import { Pool } from './pools/pool.js';
 import { ResponseStream } from './response-stream.js';
-import { isFromNode, isTimeout, limitOf } from './verdict.js';
+import { isFromNode } from './verdict.js';
 
 export interface RequesterOptions extends SenderOptions, SearchOptions, ClientLimits, Pick<LoopContext, 'onAttempt'> {
   /** Whether a silent node may be left before `attemptMs`. */
@@ -204,7 +204,7 @@ export class Requester {
     const attemptMs = Math.min(attemptMsMax, this.options.attemptMs);
     const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
     const pool = this.poolOf(lane);
-    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, pace: pool, onExtended };
+    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, pool, onExtended };
     const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
     const send = (): Promise<Success> => new AttemptLoop(call, parser, deadline, this.loopContext).run();
     const revision = lane === 'waitingReads' ? awaitedRevision(call.path) : 0;
@@ -225,31 +225,17 @@ export class Requester {
   /** Keeps what an attempt has shown for the calls that wait. */
   private recordResult(call: Call, result: Result): void {
     const failed = 'error' in result ? result : null;
-    if (failed !== null && call.signal?.aborted === true && !isFromNode(failed.error)) {
+    const obstacle = failed === null || isFromNode(failed.error) ? null : failed.error;
+    if (obstacle !== null && call.signal?.aborted === true) {
       return;
     }
-    const pool = this.poolOf(rulesOf(call).lane);
-    const { sentMs } = result.attempt;
-    const nowMs = this.scope.runtime.nowMs();
-    if (failed !== null && !isFromNode(failed.error)) {
-      this.obstacle = failed.error;
-      pool.failedMs = nowMs;
-      if (isTimeout(failed.error)) {
-        pool.recordAttempt(nowMs - sentMs);
+    this.obstacle = obstacle;
+    this.poolOf(rulesOf(call).lane).history.record(failed, result.attempt.sentMs, this.scope.runtime.nowMs());
+    if (obstacle === null) {
+      this.options.endpoints.isConfirmed = true;
+      if (failed === null || failed.next === 'stop') {
+        this.loopContext.outage.end();
       }
-      return;
-    }
-    this.obstacle = null;
-    this.options.endpoints.isConfirmed = true;
-    pool.respondedMs = nowMs;
-    if (failed === null || failed.next === 'stop') {
-      pool.servedMs = Math.max(pool.servedMs, sentMs);
-      pool.recordAttempt(nowMs - sentMs);
-      this.loopContext.outage.end();
-    } else if (limitOf(failed.error) !== null) {
-      pool.limitedMs = nowMs;
-    } else if (isUnavailable(failed)) {
-      pool.failedMs = nowMs;
     }
   }
 }

@@ -217,6 +217,11 @@ export function isNodeUnavailable(error: RaftdbError): boolean {
   return isFromNode(error) && isTransient(error) && limitOf(error) === null;
 }
 
+/** A node that is overloaded, redirects, limits this client or rejects an expiry keeps the connection, and serves other calls. */
+export function isUnavailable({ error, next }: Verdict): boolean {
+  return next === 'elsewhere' && error.code !== 'OVERLOADED' && (error.status ?? 500) >= 500;
+}
+
 /** Whether the store refuses to grow, because of its quota or its disk. That lasts until somebody frees space. */
 export function isStoreFull(error: unknown): boolean {
   return error instanceof RaftdbError && error.status === 507;

@@ -1,6 +1,6 @@
 import type { Scope } from '../../lifetime/scope.js';
 import type { Cancel, Runtime } from '../../runtime.js';
-import { isFromNode } from '../verdict.js';
+import { isFromNode, isUnavailable } from '../verdict.js';
 import type { Verdict } from '../verdict.js';
 
 /** Turns are this part of the outage's age apart. That is less than the pauses of one call, so a lone call never waits for its turn. */
@@ -97,9 +97,4 @@ export class Outage {
       this.cancelTimer = this.runtime.setTimer(this.advance.bind(this), this.nextTurnMs - nowMs);
     }
   }
-}
-
-/** A node that is overloaded, redirects, limits this client or rejects an expiry keeps the connection, and serves other calls. */
-export function isUnavailable({ error, next }: Verdict): boolean {
-  return next === 'elsewhere' && error.code !== 'OVERLOADED' && (error.status ?? 500) >= 500;
 }

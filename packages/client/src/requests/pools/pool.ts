@@ -4,15 +4,13 @@ import { onAbort } from '../../lifetime/signals.js';
 import type { Signal } from '../../lifetime/signals.js';
 import type { Cancel } from '../../runtime.js';
 import type { Deadline } from '../deadline.js';
+import { queueTimeout } from '../obstacle.js';
+import { AttemptHistory } from './attempt-history.js';
 import { LinkedList } from './linked-list.js';
 import type { Linked } from './linked-list.js';
-import { queueTimeout } from '../obstacle.js';
 
 /** A search for overdue calls visits the whole queue, so searches are one millisecond apart for every so many calls. */
 const callsPerSweepMs = 1000;
-
-/** The part of {@link Pool.recentAttemptMs} that is left after a quicker attempt. */
-const attemptDecay = 0.9;
 
 type QueueLimit = Pick<Deadline, 'leaveQueueByMs'> & Partial<Pick<Deadline, 'recordQueued'>>;
 
@@ -32,16 +30,7 @@ export interface Waiter extends Linked<Waiter> {
 
 /** Bounds the connections of one kind of call, and queues the calls beyond them in the order of their arrival. */
 export class Pool {
-  /** When a per-client limit last refused a call of this lane. */
-  limitedMs = -Infinity;
-  /** When the latest attempt was sent that a node has served. */
-  servedMs = -Infinity;
-  /** When a node last responded, if only to say that it is busy. */
-  respondedMs = -Infinity;
-  /** When an attempt last got no response, or found its node unavailable. */
-  failedMs = -Infinity;
-  /** How long the slower ones among the latest attempts took. */
-  recentAttemptMs = 0;
+  readonly history = new AttemptHistory();
   protected readonly waiters = new LinkedList<Waiter>();
   protected used = 0;
   /** The calls that have left the queue for a connection. */
@@ -61,8 +50,9 @@ export class Pool {
     return this.used === 0;
   }
 
-  recordAttempt(ms: number): void {
-    this.recentAttemptMs = Math.max(ms, this.recentAttemptMs * attemptDecay);
+  /** The time that an attempt needs to finish; 0 if earlier attempts say nothing about that. */
+  get neededMs(): number {
+    return 0;
   }
 
   /** Calls `send` once a connection is free. Rejects without calling it if the signal aborts or the deadline comes first. */
@@ -147,7 +137,7 @@ export class Pool {
 
   /** @returns False if the call was dismissed. */
   private keepIfInTime(waiter: Waiter, nowMs: number): boolean {
-    waiter.deadline.recordQueued?.(nowMs, this);
+    waiter.deadline.recordQueued?.(nowMs, this.history);
     if (nowMs < waiter.deadline.leaveQueueByMs) {
       return true;
     }

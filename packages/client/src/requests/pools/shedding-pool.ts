@@ -15,9 +15,13 @@ export class SheddingPool extends Pool {
   /** How many calls got a connection during the wait of the latest one that timed out. Null while the queue is unlimited. */
   private overload: { readonly startedCount: number; readonly waitedMs: number } | null = null;
 
+  override get neededMs(): number {
+    return this.history.recentAttemptMs;
+  }
+
   protected override enqueue(waiter: Waiter): void {
     const { waiters, overload } = this;
-    if (overload !== null && (waiters.size === 0 || this.failedMs > waiter.queuedMs - overload.waitedMs)) {
+    if (overload !== null && (waiters.size === 0 || this.history.failedMs > waiter.queuedMs - overload.waitedMs)) {
       this.overload = null;
     }
     super.enqueue(waiter);
@@ -33,13 +37,13 @@ export class SheddingPool extends Pool {
       return null;
     }
     const { leaveQueueByMs } = oldest.deadline;
-    const isLate = this.scope.runtime.nowMs() + this.recentAttemptMs > leaveQueueByMs;
+    const isLate = this.scope.runtime.nowMs() + this.neededMs > leaveQueueByMs;
     return isLate && newest.deadline.leaveQueueByMs > leaveQueueByMs ? newest : oldest;
   }
 
   protected override timeOut(waiter: Waiter): void {
     const { queuedMs, startedBefore, deadline } = waiter;
-    if (this.respondedMs > queuedMs) {
+    if (this.history.respondedMs > queuedMs) {
       this.overload = { startedCount: this.startedCount - startedBefore, waitedMs: deadline.leaveQueueByMs - queuedMs };
     }
     super.timeOut(waiter);
