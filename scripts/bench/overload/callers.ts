@@ -1,4 +1,5 @@
 import type { RaftdbClient, RaftdbError } from '../../../packages/client/src/index.js';
+import { at } from '../../../src/lib/assert.js';
 import { Client } from '../load/clients.js';
 import { rawRequest } from '../load/requests.js';
 import type { BenchRequest } from '../load/requests.js';
@@ -32,7 +33,7 @@ export function clientCaller(kind: WriteKind, clients: readonly RaftdbClient[]):
     callSize: 1,
     concurrency: kind === 'batches' ? 768 * Math.min(3, clients.length) : 96 * Math.min(12, clients.length),
     call: () =>
-      write(clients[keyCount % clients.length] as RaftdbClient, nextKey()).then(
+      write(at(clients, keyCount % clients.length), nextKey()).then(
         () => 'completed',
         (error: unknown) => ((error as RaftdbError).mayHaveHappened ? 'unknown' : 'refused'),
       ),

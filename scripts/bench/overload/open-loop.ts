@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RaftdbClient } from '../../../packages/client/src/index.js';
+import { at } from '../../../src/lib/assert.js';
 import { projectFolder } from '../../../test/support/cluster/build.js';
 import { Failpoints } from '../../../test/support/cluster/failpoints.js';
 import { builtClient } from '../built-client.js';
@@ -78,7 +79,7 @@ async function measure({ diskMs, through, kind }: Setup, flags: Flags): Promise<
       through === 'client'
         ? clientCaller(kind, clients)
         : restCaller(kind, new URL(endpoints[0] ?? ''), timeoutMs === undefined ? '' : `?timeout=${timeoutMs}ms`);
-    const signals = await holdLockAndLease(clients[0] as RaftdbClient);
+    const signals = await holdLockAndLease(at(clients, 0));
     await failpoints.arm({ place: 'log.commit', when: 'before', skip: 0, action: { kind: 'slow', ms: diskMs } });
     const capacity = await capacityOf(caller);
     const figures = await offer(caller, { rate: flags.times * capacity, seconds: flags['load-seconds'] });
@@ -93,7 +94,7 @@ async function measure({ diskMs, through, kind }: Setup, flags: Flags): Promise<
 async function holdLockAndLease(client: RaftdbClient): Promise<readonly AbortSignal[]> {
   const lease = await client.lease('10s');
   return new Promise((resolve) => {
-    client.elect('bench/lock', { ttl: '10s' }, ({ signal }) => {
+    void client.elect('bench/lock', { ttl: '10s' }, ({ signal }) => {
       resolve([lease.signal, signal]);
       return pause(2 ** 30, undefined, { signal });
     });
@@ -138,12 +139,13 @@ async function offer(
     }
   };
   const open = new Set<Promise<unknown>>();
-  for (let dueMs = startMs; thirdAt(performance.now()) < 3; await pause(TICK_MS)) {
+  for (let dueMs = startMs; thirdAt(performance.now()) < 3;) {
     const nowMs = performance.now();
     for (dueMs = Math.max(dueMs, nowMs - CATCH_UP_MS); dueMs <= nowMs; dueMs += (1000 * caller.callSize) / rate) {
       const ended: Promise<unknown> = call().then(() => open.delete(ended));
       open.add(ended);
     }
+    await pause(TICK_MS);
   }
   await Promise.all(open);
   const perSecond = (count: number): number => (count * caller.callSize) / seconds;
