@@ -24,7 +24,7 @@ export interface Limits {
   /** Whether the wait in a queue that the store keeps serving is left out too. */
   readonly waitsWhenQueued: boolean;
   /** See `Pool.neededMs`. */
-  readonly pool: { readonly neededMs: number };
+  readonly pool: { neededMs(): number };
   readonly onExtended?: ((ms: number) => void) | undefined;
 }
 
@@ -90,9 +90,10 @@ export class Deadline {
     return pauseMs < this.leftMs;
   }
 
-  /** Whether an attempt after such a pause would have as much time as those of similar calls take. */
+  /** Whether an attempt after such a pause would have the time that similar ones take, and a margin. */
   allowsWhole(pauseMs: number): boolean {
-    return this.allows(pauseMs + this.limits.pool.neededMs);
+    const neededMs = this.limits.pool.neededMs();
+    return this.allows(pauseMs + neededMs + Math.min(neededMs, queueMarginMs(this.limits.timeoutMs)));
   }
 
   /** The limits of an attempt that starts at `nowMs`, as a transport takes them. */

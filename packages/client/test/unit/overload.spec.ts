@@ -86,6 +86,16 @@ describe('at four times what the cluster serves', () => {
     expect(unknownCount).toBe(0);
   });
 
+  it('the backlog fails little by little, so that the program does not stall', async () => {
+    const { client } = scriptedClient((request) => slowly(request));
+    const { ends } = await offer((number) => txn(client, number), { count: 32, seconds: 25 });
+    const counts = new Map<number, number>();
+    for (const { atMs } of ends.filter(({ error }) => error?.code === 'OVERLOADED')) {
+      counts.set(atMs, (counts.get(atMs) ?? 0) + 1);
+    }
+    expect(Math.max(...counts.values())).toBe(32 + 4 * laneSizes.calls);
+  });
+
   it('a later burst has its whole timeout again', async () => {
     const { client } = scriptedClient((request) => slowly(request));
     await offer((number) => txn(client, number), { count: 16, seconds: 25 });

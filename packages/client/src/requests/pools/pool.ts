@@ -51,7 +51,7 @@ export class Pool {
   }
 
   /** The time that an attempt needs to finish; 0 if earlier attempts say nothing about that. */
-  get neededMs(): number {
+  neededMs(): number {
     return 0;
   }
 

@@ -2,6 +2,12 @@ import { RaftdbError } from '../../errors.js';
 import { Pool } from './pool.js';
 import type { Waiter } from './pool.js';
 
+/**
+ * One turn of the event loop shortens the queue by at most this multiple of the pool's size. Failing a whole backlog at once would stall
+ * the program, and with it its renewals.
+ */
+const shrinkFactor = 4;
+
 const surplusMessage =
   'The call was not sent: this client makes calls faster than the cluster serves them. Make fewer calls at once, or raise timeoutMs.';
 
@@ -14,8 +20,10 @@ const surplusMessage =
 export class SheddingPool extends Pool {
   /** How many calls got a connection during the wait of the latest one that timed out. Null while the queue is unlimited. */
   private overload: { readonly startedCount: number; readonly waitedMs: number } | null = null;
+  /** Since the queue was last shortened. */
+  private arrivals = 0;
 
-  override get neededMs(): number {
+  override neededMs(): number {
     return this.history.recentAttemptMs;
   }
 
@@ -25,8 +33,11 @@ export class SheddingPool extends Pool {
       this.overload = null;
     }
     super.enqueue(waiter);
-    while (waiters.first !== null && this.isSurplus(waiters.first)) {
-      this.dismiss(waiters.first, new RaftdbError(surplusMessage, { code: 'OVERLOADED', status: null }));
+    if (this.overload !== null) {
+      this.arrivals += 1;
+      if (this.arrivals === 1) {
+        this.scope.runtime.afterTurn(this.shed.bind(this));
+      }
     }
   }
 
@@ -37,7 +48,7 @@ export class SheddingPool extends Pool {
       return null;
     }
     const { leaveQueueByMs } = oldest.deadline;
-    const isLate = this.scope.runtime.nowMs() + this.neededMs > leaveQueueByMs;
+    const isLate = this.scope.runtime.nowMs() + this.neededMs() > leaveQueueByMs;
     return isLate && newest.deadline.leaveQueueByMs > leaveQueueByMs ? newest : oldest;
   }
 
@@ -47,6 +58,16 @@ export class SheddingPool extends Pool {
       this.overload = { startedCount: this.startedCount - startedBefore, waitedMs: deadline.leaveQueueByMs - queuedMs };
     }
     super.timeOut(waiter);
+  }
+
+  private shed(): void {
+    const { waiters } = this;
+    const keptCount = waiters.size - this.arrivals - shrinkFactor * this.size;
+    const error = new RaftdbError(surplusMessage, { code: 'OVERLOADED', status: null });
+    this.arrivals = 0;
+    while (waiters.first !== null && waiters.size > keptCount && this.isSurplus(waiters.first)) {
+      this.dismiss(waiters.first, error);
+    }
   }
 
   /** The queue keeps as many calls as are served in half of their time. That says nothing about calls that can wait much longer. */
