@@ -29,14 +29,23 @@ let keyCount = 0;
 export function clientCaller(kind: WriteKind, clients: readonly RaftdbClient[]): Caller {
   const write = (client: RaftdbClient, key: string): Promise<unknown> =>
     kind === 'transactions' ? client.txn({ then: [{ op: 'put', key, value: 1 }] }) : client.put(key, 1);
+  // No two open calls have the same key, because the client would send them one after the other.
+  const freeNumbers: number[] = [];
+  let [numberCount, callCount] = [0, 0];
   return {
     callSize: 1,
     concurrency: kind === 'batches' ? 768 * Math.min(3, clients.length) : 96 * Math.min(12, clients.length),
-    call: () =>
-      write(at(clients, keyCount % clients.length), nextKey()).then(
-        () => 'completed',
-        (error: unknown) => ((error as RaftdbError).mayHaveHappened ? 'unknown' : 'refused'),
-      ),
+    call: async () => {
+      const number = freeNumbers.pop() ?? (numberCount += 1);
+      try {
+        await write(at(clients, (callCount += 1) % clients.length), `load/${number}`);
+        return 'completed';
+      } catch (error) {
+        return (error as RaftdbError).mayHaveHappened ? 'unknown' : 'refused';
+      } finally {
+        freeNumbers.push(number);
+      }
+    },
     close: () => Promise.all(clients.map((client) => client.close())),
   };
 }
