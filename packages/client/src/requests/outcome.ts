@@ -9,6 +9,7 @@ import type { Verdict } from './verdict.js';
 /**
  * The refusals on which programs branch, each with the routes at which it is final. It is final if the nodes remember it under the
  * idempotency key, or if it can never cease to hold. An attempt that had taken effect before would have left its result instead.
+ * `final-codes.spec.ts` checks each row against the state machine.
  */
 const finalRoutes: Readonly<Partial<Record<ErrorCode, readonly string[]>>> = {
   CONDITION_FAILED: ['key'],
@@ -39,8 +40,15 @@ export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError
 
 /** Whether a refusal is the result of the call, whatever becomes of its other attempts. */
 export function isConclusive(call: Call, { error, happened, next }: Verdict): boolean {
-  const isFinal = call.idempotencyKey !== undefined && finalRoutesOf(error)?.includes(routeOf(call.path)) === true;
-  return next === 'stop' && (isFinal || happened === 'yes' || !isWrite(call) || rulesOf(call).isVital === true);
+  return (
+    next === 'stop' && (isFinal(call, error) || happened === 'yes' || !isWrite(call) || rulesOf(call).isVital === true)
+  );
+}
+
+function isFinal({ idempotencyKey, path }: Call, error: RaftdbError): boolean {
+  // A put with `keepTtl` needs its lease only while the key is missing.
+  const mayNeedNoLease = error.code === 'LEASE_NOT_FOUND' && new URLSearchParams(/\?.*/.exec(path)?.[0]).has('keepTtl');
+  return idempotencyKey !== undefined && !mayNeedNoLease && finalRoutesOf(error)?.includes(routeOf(path)) === true;
 }
 
 /** Another cluster, which names itself, knows nothing of the other attempts. */

@@ -52,6 +52,7 @@ it.each([
 
 const calls = {
   put: (client: RaftdbClient) => client.put('a', 1),
+  'put with keepTtl': (client: RaftdbClient) => client.put('a', 1, { lease: '1', keepTtl: true }),
   increment: (client: RaftdbClient) => client.increment('a'),
   txn: (client: RaftdbClient) => client.txn({ then: [] }),
   lease: (client: RaftdbClient) => client.lease('1h'),
@@ -64,6 +65,7 @@ it.each([
   ['put', 'LOCK_LOST', false, 'a fence never returns'],
   ['txn', 'LOCK_LOST', false, 'a fence holds for all branches'],
   ['put', 'LEASE_NOT_FOUND', false, 'a lease never returns'],
+  ['put with keepTtl', 'LEASE_NOT_FOUND', true, 'the key may exist by then'],
   ['txn', 'LEASE_NOT_FOUND', true, 'another branch may need no lease'],
   ['increment', 'OUT_OF_RANGE', false, 'the nodes remember it'],
   ['increment', 'NOT_AN_INTEGER', false, 'the nodes remember it'],
