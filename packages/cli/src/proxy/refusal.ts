@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../../../src/api/problem-kinds.js';
 import type { ProblemCode } from '../../../../src/api/problems.js';
-import { hasCode, RaftdbError } from '../../../client/src/errors.js';
+import { RaftdbError } from '../../../client/src/errors.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import { failureOf } from '../exit-codes.js';
 import { inCommands } from '../server-texts.js';
@@ -53,8 +53,8 @@ export class Refusal extends Error {
     if (error.code === 'UPGRADE_PENDING') {
       return new Refusal(error.code, message);
     }
-    return hasCode(error, 'SHUTTING_DOWN')
-      ? new Refusal('SHUTTING_DOWN', `${message} Nothing was changed.`)
+    return error.code === 'SHUTTING_DOWN' || error.code === 'OVERLOADED'
+      ? new Refusal(error.code, `${message} Nothing was changed.`)
       : new Refusal('NO_LEADER', `The proxy has reached no node; nothing was changed. ${message}`);
   }
 

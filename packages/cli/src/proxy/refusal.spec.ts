@@ -1,0 +1,11 @@
+import { expect, test } from '@jest/globals';
+import { RaftdbError } from '../../../client/src/errors.js';
+import { Refusal } from './refusal.js';
+
+test.each([
+  ['OVERLOADED', 'OVERLOADED'],
+  ['UNREACHABLE', 'NO_LEADER'],
+] as const)('a call that the client has not sent, with %s, gets 503 %s', (code, refusalCode) => {
+  const { status, body } = Refusal.of(new RaftdbError('Not sent.', { code, status: null })).response();
+  expect([status, JSON.parse(body.toString())]).toMatchObject([503, { code: refusalCode }]);
+});
