@@ -61,7 +61,8 @@ export class ArrivingBody implements Transfer, Waiter {
   private loosePieces = 0;
   private readonly timer: NodeJS.Timeout;
   private parseTimer: NodeJS.Timeout | undefined;
-  private completedMs = 0;
+  /** When it began to wait for parsing. Null until then, and always for a small body. */
+  private queuedSinceMs: number | null = null;
 
   constructor(
     private readonly request: IncomingMessage,
@@ -121,7 +122,7 @@ export class ArrivingBody implements Transfer, Waiter {
       this.refuse(noCapacity);
     } else {
       this.hold(this.movedBytes);
-      this.completedMs = performance.now();
+      this.queuedSinceMs = performance.now();
       // Half of the time is kept for the write, whose outcome would otherwise be unknown.
       this.parseTimer = setTimeout(this.refuse.bind(this, tooBusy), this.options.queueMs / 2).unref();
       scheduler.enqueue('parse', this.deliver);
@@ -132,7 +133,7 @@ export class ArrivingBody implements Transfer, Waiter {
     clearTimeout(this.parseTimer);
     const body = new Readable();
     [...this.pieces.splice(0), null].forEach((piece) => body.push(piece));
-    this.options.onComplete(body, performance.now() - this.completedMs);
+    this.options.onComplete(body, this.queuedSinceMs === null ? 0 : performance.now() - this.queuedSinceMs);
   };
 
   private requestCapacity(): void {
