@@ -9,6 +9,8 @@ import { shippedNode } from './shipped-node.js';
 /** Bytes of a log that are read to show its last lines. */
 const TAIL_BYTES_MAX = 65_536;
 
+const agedClock = new URL('../aged-clock.mjs', import.meta.url);
+
 /** How one node is started. */
 export interface NodePlan {
   readonly id: string;
@@ -38,7 +40,7 @@ export type NodeEnd = string;
 export interface LaunchOptions {
   /** Replaces the arguments that follow from the plan. */
   readonly args?: readonly string[];
-  /** A node of a test inherits no settings, and ends with the test runner on Ctrl-C. */
+  /** A node of a test inherits no settings, has an aged clock, and ends with the test runner on Ctrl-C. */
   readonly isUnderTest?: boolean;
   /** Whether the output reaches the log file through pipes, as it reaches a log collector. It then arrives with a delay. */
   readonly isPiped?: boolean;
@@ -141,7 +143,9 @@ function spawnNode(plan: NodePlan, options: LaunchOptions): ChildProcess {
   const output = isPiped ? 'pipe' : log;
   const child = spawn(command, [...first, ...nodeOptionsOf(program), program, ...args], {
     stdio: ['ignore', output, output],
-    env: { ...(isUnderTest ? environmentWithoutSettings() : environment()), ...plan.env },
+    env: isUnderTest
+      ? withAgedClock({ ...environmentWithoutSettings(), ...plan.env })
+      : { ...environment(), ...plan.env },
     // In a group of its own a node does not get the terminal's Ctrl-C: its end is ordered by stop(). Windows would
     // open a window for it.
     detached: !isUnderTest && process.platform !== 'win32',
@@ -150,6 +154,11 @@ function spawnNode(plan: NodePlan, options: LaunchOptions): ChildProcess {
   return child.once('close', () => {
     closeSync(log);
   });
+}
+
+/** By a variable, so that the flags remain those of production. */
+function withAgedClock(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return { ...env, NODE_OPTIONS: `${env.NODE_OPTIONS ?? ''} --import ${agedClock.href}`.trim() };
 }
 
 /** The end of a file from byte `start` on, at most `bytesMax` of it. */

@@ -1,6 +1,8 @@
 import { rm } from 'node:fs/promises';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+// For all tiers, because they share Jest's workers.
+import '../aged-clock.mjs';
 import { trackAsyncStorages } from '../async-storages.mjs';
 
 /** Jest itself leaves one enabled for each spec file. */
