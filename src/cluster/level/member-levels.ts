@@ -9,6 +9,7 @@ const releases = [
   { firstLevel: 7, version: '0.5.0' },
   { firstLevel: 8, version: '0.6.0' },
   { firstLevel: 9, version: '0.8.0' },
+  { firstLevel: 10, version: '0.9.0' },
 ];
 
 /** What a node knows about the levels that the members' versions support. */

@@ -2,6 +2,9 @@ import { transactionReadBytesMax } from '../../lib/limits.js';
 import { jsonLength } from '../../state-machine/index.js';
 import type { KeyValueStore, Operation, Transaction } from '../../state-machine/index.js';
 
+/** About what an item has besides its key and value: its revisions, its lifetime and the names of its members. */
+const itemOverheadBytes = 128;
+
 /** About how many bytes the reads of a transaction return, judged by the values that this node has now. */
 export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyValueStore, 'read' | 'isBusy'>): number {
   let longestPut = 0;
@@ -20,7 +23,7 @@ export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyV
         longestPut = Math.max(longestPut, jsonLength(operation));
         return 0;
       case 'get':
-        return operation.key.length + Math.max(longestPut, storedBytes(operation.key));
+        return itemOverheadBytes + operation.key.length + Math.max(longestPut, storedBytes(operation.key));
       case 'list':
         return transactionReadBytesMax;
       case 'txn':

@@ -1,5 +1,15 @@
+import { assert } from '../../lib/assert.js';
+
 /** Number of a lease: at least 1, chosen at random by the node that was asked. */
 export type LeaseId = number;
+
+/** Hexadecimal digits of a lease, which has 53 bits. */
+const leaseDigits = 14;
+
+/** A lease as it appears in the keys of holders, and as clients see it. */
+export function leaseText(id: LeaseId): string {
+  return id.toString(16).padStart(leaseDigits, '0');
+}
 
 /** A key goes when its lease ends, or this long after its last write. Needs `leaseLevel`. */
 export type Lifetime = { readonly lease: LeaseId } | { readonly ttlMs: number };
@@ -24,6 +34,12 @@ export type PutLifetime = Lifetime | KeptLifetime;
 
 export function isKept(lifetime: PutLifetime | undefined): lifetime is KeptLifetime {
   return lifetime !== undefined && 'ifCreated' in lifetime;
+}
+
+/** What a read shows of a resolved lifetime. A key that has expired and is not deleted yet has no time left. */
+export function shownLifetime(lifetime: PutLifetime | undefined): Lifetime | null {
+  assert(!isKept(lifetime), 'a kept lifetime is resolved before its key is written');
+  return lifetime !== undefined && 'ttlMs' in lifetime && lifetime.ttlMs < 0 ? { ttlMs: 0 } : (lifetime ?? null);
 }
 
 /** Shortest and longest lifetime, in milliseconds. */

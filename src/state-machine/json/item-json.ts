@@ -1,3 +1,5 @@
+import { leaseText } from '../commands/lifetimes.js';
+import type { Lifetime } from '../commands/lifetimes.js';
 import type { RangeItem, StoredValue } from '../commands/results.js';
 import { encodingMember, valueJson } from './value-json.js';
 
@@ -20,4 +22,12 @@ export function itemStart(key: string): string {
 /** Members of a JSON object. */
 export function revisionsJson({ createRevision, modRevision, version }: StoredValue): string {
   return `"createRevision":${createRevision},"modRevision":${modRevision},"version":${version}`;
+}
+
+/** The member of an item that says when its key expires, after a comma; empty for a permanent key. */
+export function lifetimeJson(lifetime: Lifetime | null): string {
+  if (lifetime === null) {
+    return '';
+  }
+  return 'lease' in lifetime ? `,"lease":"${leaseText(lifetime.lease)}"` : `,"remainingMs":${lifetime.ttlMs}`;
 }

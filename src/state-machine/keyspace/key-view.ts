@@ -11,14 +11,14 @@ const visitedPerPageMax = 50_000;
 const countedLength = 20;
 
 /** The form of a key (see key-order.ts), and its value unless the key does not exist in the view. */
-export type ScannedKey = readonly [form: string, stored: StoredValue | undefined];
+export type ScannedKey<Stored = StoredValue> = readonly [form: string, stored: Stored | undefined];
 
 /** The keys at one moment: now, at a past revision, or within a transaction. Values are views, valid until the next change. */
-export abstract class KeyView {
-  abstract get(key: string): StoredValue | undefined;
+export abstract class KeyView<Stored extends StoredValue = StoredValue> {
+  abstract get(key: string): Stored | undefined;
 
   /** Yields every key of the range in order. It may also yield keys that do not exist, so that callers can bound their work. */
-  abstract scan(range: FormRange): Iterable<ScannedKey>;
+  abstract scan(range: FormRange): Iterable<ScannedKey<Stored>>;
 
   /** A page of the keys with a prefix. It ends early after many skipped keys; `next` may then be a key that does not exist. */
   list(request: RangeRequest): RangeResult {
@@ -27,7 +27,7 @@ export abstract class KeyView {
   }
 
   /** Like {@link list} without keeping the items, which would outlive the young generation of the heap. @returns `next`. */
-  visitPage(request: RangeRequest, visit: (item: RangeItem) => void): string | null {
+  visitPage(request: RangeRequest, visit: (item: RangeItem, stored: Stored) => void): string | null {
     const { limit, bytesMax = Infinity, keysOnly = false } = request;
     let last: string | null = null;
     let [count, bytes, skipped] = [0, 0, 0];
@@ -41,7 +41,7 @@ export abstract class KeyView {
         if (count >= limit || (count > 0 && bytes > bytesMax)) {
           return last;
         }
-        visit({ key, value, isBytes, createRevision, modRevision, version });
+        visit({ key, value, isBytes, createRevision, modRevision, version }, stored);
         last = key;
         count += 1;
       }

@@ -7,10 +7,14 @@ import type { ScannedKey } from './key-view.js';
 import { mergeOrdered } from './merge-ordered.js';
 import type { Mutation } from './mutation.js';
 import { writtenCost } from './records/key-cost.js';
+import { lifetimeAt } from './records/key-lifetimes.js';
 import { endOfPrefix, isBelowEnd, toOrderedForm } from './records/key-order.js';
 import type { FormRange } from './records/key-order.js';
 import type { Slot } from './records/record-slab.js';
 import type { VersionedMap } from './records/versioned-map.js';
+
+/** A value with the lifetime that a put of it would have now. */
+type TimedValue = StoredValue & Pick<KeyWrite, 'lifetime'>;
 
 type PendingPut = StoredValue & KeyWrite;
 
@@ -19,7 +23,7 @@ type PendingPut = StoredValue & KeyWrite;
  *
  * No key is written twice, see `conflictOf`.
  */
-export class PendingView extends KeyView {
+export class PendingView extends KeyView<TimedValue> {
   /** Null stands for a deletion. */
   private readonly keys = new Map<string, PendingPut | null>();
   private readonly prefixes: string[] = [];
@@ -38,22 +42,24 @@ export class PendingView extends KeyView {
     return this.mutation.revision;
   }
 
-  get(key: string): StoredValue | undefined {
+  get(key: string): TimedValue | undefined {
     const pending = this.keys.get(key);
     if (pending !== undefined) {
       return pending ?? undefined;
     }
-    return coveringPrefix(this.prefixForms, toOrderedForm(key)) === undefined ? this.stored.get(key) : undefined;
+    const form = toOrderedForm(key);
+    const slot = coveringPrefix(this.prefixForms, form) === undefined ? this.stored.slotOf(form) : undefined;
+    return slot === undefined ? undefined : this.read(slot);
   }
 
   /** Yields only keys that exist, so that no page ends early: the results of a transaction are replicated. */
-  *scan(range: FormRange): Generator<ScannedKey, void> {
+  *scan(range: FormRange): Generator<ScannedKey<TimedValue>, void> {
     const pending = [...this.keys]
       .map(([key, put]) => [toOrderedForm(key), put] as const)
       .filter(([form]) => form >= range.from && isBelowEnd(form, range))
       .sort(([left], [right]) => compareUnits(left, right));
     for (const [form, slot, put] of mergeOrdered(this.remainingIn(range), pending.values())) {
-      const stored = put === undefined && slot !== undefined ? this.stored.readSlot(slot) : put;
+      const stored = put === undefined && slot !== undefined ? this.read(slot) : put;
       if (stored) {
         yield [form, stored];
       }
@@ -117,6 +123,12 @@ export class PendingView extends KeyView {
     for (const prefix of this.prefixes) {
       mutation.deletePrefix(prefix);
     }
+  }
+
+  private read(slot: Slot): TimedValue {
+    const { value, isBytes, createRevision, modRevision, version } = this.stored.readSlot(slot);
+    const lifetime = lifetimeAt(this.stored.extraOfSlot(slot), this.mutation.timeMs);
+    return { value, isBytes, createRevision, modRevision, version, lifetime };
   }
 
   /** The stored keys outside the deleted prefixes. One search passes such a prefix, however many keys it has. */

@@ -12,6 +12,7 @@ import type { Keyspace, Mutation, Prefetched } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { Locks } from '../locks/locks.js';
 import type { Quota } from '../quota/quota.js';
+import type { LogContext } from '../tables/log-context.js';
 import { decide, isMet, takenOperations } from './conditions.js';
 import type { Decided, TakenOperation } from './conditions.js';
 import { resolveIncrement } from './resolve-increment.js';
@@ -33,7 +34,10 @@ export class Kv {
   private readonly auth: Auth;
   private readonly locks: Locks;
 
-  constructor(features: Dependencies) {
+  constructor(
+    private readonly context: LogContext,
+    features: Dependencies,
+  ) {
     ({
       keyspace: this.keyspace,
       quota: this.quota,
@@ -93,7 +97,7 @@ export class Kv {
       return refusal;
     }
     const writes = this.keyspace.pending(mutation);
-    const results = runOperations(writes, decided);
+    const results = runOperations(writes, decided, this.context.level);
     if (results === null) {
       return { kind: 'transactionTooLarge' };
     }

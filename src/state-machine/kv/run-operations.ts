@@ -1,8 +1,11 @@
 import { ByteWriter } from '../../lib/bytes.js';
+import { readLifetimeLevel } from '../commands/levels.js';
+import { shownLifetime } from '../commands/lifetimes.js';
+import type { PutLifetime } from '../commands/lifetimes.js';
 import type { RangeItem } from '../commands/results.js';
 import { transactionReadBytesMax } from '../../lib/limits.js';
 import type { Operation } from '../commands/transactions.js';
-import { itemJson } from '../json/item-json.js';
+import { itemJson, lifetimeJson } from '../json/item-json.js';
 import type { PendingView } from '../keyspace/index.js';
 import type { Decided } from './conditions.js';
 
@@ -12,8 +15,8 @@ import type { Decided } from './conditions.js';
  * @returns Their results as a JSON array; null if the reads return too much. The array is remembered and hashed, so neither its text
  *   nor the way in which reads are counted may change within a feature level.
  */
-export function runOperations(writes: PendingView, { operations }: Decided): Uint8Array | null {
-  const run = new Run(writes);
+export function runOperations(writes: PendingView, { operations }: Decided, level: number): Uint8Array | null {
+  const run = new Run(writes, level);
   run.all(operations);
   return run.isTooLarge ? null : run.results.take();
 }
@@ -23,7 +26,10 @@ class Run {
   /** The length of the items that were read, as JSON: values in bytes, the rest in UTF-16 units. */
   private readLength = 0;
 
-  constructor(private readonly writes: PendingView) {}
+  constructor(
+    private readonly writes: PendingView,
+    private readonly level: number,
+  ) {}
 
   /** Nothing more is read once this is true. */
   get isTooLarge(): boolean {
@@ -65,7 +71,9 @@ class Run {
         if (stored === undefined) {
           this.add('null');
         } else {
-          this.item({ key, ...stored }, false);
+          // Spreading `stored` would double the cost of the operation.
+          const { value, isBytes, createRevision, modRevision, version, lifetime } = stored;
+          this.item({ key, value, isBytes, createRevision, modRevision, version }, lifetime, false);
         }
         break;
       }
@@ -81,16 +89,17 @@ class Run {
   private list(operation: Extract<Operation, { op: 'list' }>): void {
     let separator = '';
     this.add('"items":[');
-    const next = this.writes.visitPage(operation, (item) => {
+    const next = this.writes.visitPage(operation, (item, { lifetime }) => {
       this.add(separator);
-      this.item(item, operation.keysOnly);
+      this.item(item, lifetime, operation.keysOnly);
       separator = ',';
     });
     this.add(`],"next":${JSON.stringify(next)}`);
   }
 
-  private item(item: RangeItem, keysOnly: boolean): void {
-    for (const part of this.isTooLarge ? [] : itemJson(item, keysOnly)) {
+  private item(item: RangeItem, lifetime: PutLifetime | undefined, keysOnly: boolean): void {
+    const further = this.level >= readLifetimeLevel ? lifetimeJson(shownLifetime(lifetime)) : '';
+    for (const part of this.isTooLarge ? [] : itemJson(item, keysOnly, further)) {
       this.readLength += part.length;
       this.add(part);
     }

@@ -2,20 +2,12 @@ import { writePermissions } from '../auth/auth.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
 import type { Actor } from '../commands/commands.js';
 import { anonymousExpiryLevel, lockReleaseLevel } from '../commands/levels.js';
-import type { LeaseId } from '../commands/lifetimes.js';
+import { leaseText } from '../commands/lifetimes.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Keyspace, LockHolder, Mutation } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { LogContext } from '../tables/log-context.js';
 import type { Waiter } from './wait-queue.js';
-
-/** Hexadecimal digits of a lease, which has 53 bits. */
-const leaseDigits = 14;
-
-/** A lease as it appears in the keys of holders, and as clients see it. */
-export function leaseText(id: LeaseId): string {
-  return id.toString(16).padStart(leaseDigits, '0');
-}
 
 /** Who holds the locks. A holder is the key `NAME/LEASE`, and the create revision of that key is its fencing token. */
 export class Holders {

@@ -18,7 +18,7 @@ export interface ProtocolVersions {
  * What this program speaks. 2: members compare their states (ADR 6). 3: a follower asks its leader to transfer leadership
  * (ADR 7). See `isKnownTo`. From 4 on each version stands for a level of the replicated state (ADR 19).
  */
-export const ownVersions: ProtocolVersions = { min: 1, max: 12 };
+export const ownVersions: ProtocolVersions = { min: 1, max: 13 };
 
 /** The last version of programs that read level 0 alone. */
 const levelZeroVersion = 3;

@@ -1,14 +1,14 @@
 import { problemStatuses } from '../../../api/problems.js';
 import type { WriteOutcome } from '../../../services/kv/batch.service.js';
 import type { ReadOutcome } from '../../../services/kv/key.service.js';
-import { itemJson, jsonLength } from '../../../state-machine/index.js';
+import { itemJson, lifetimeJson, jsonLength } from '../../../state-machine/index.js';
 import type { BatchWrite } from '../../../state-machine/index.js';
 import { HttpResponse, joinBody, lengthOf, Problem } from '../../index.js';
 import type { BodyText } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import type { Batch } from './batch-body.js';
 import { conditionFailure } from './conditions.js';
-import { keyNotFoundText, leftJson } from './key-responses.js';
+import { keyNotFoundText } from './key-responses.js';
 
 /** Most bytes of values that the reads of a batch return. The first one is returned even if it is larger. */
 export const batchReadBytesMax = 1024 * 1024;
@@ -93,7 +93,7 @@ function readJson({ key, revision }: Batch['reads'][number], outcome: ReadOutcom
       problemJson({ code: 'KEY_NOT_FOUND', detail: keyNotFoundText(revision), members: { revision: view.revision } }),
     ];
   }
-  const item = itemJson({ key, ...stored }, false, leftJson(view.lifetimeOf(key)));
+  const item = itemJson({ key, ...stored }, false, lifetimeJson(view.lifetimeOf(key)));
   return [`{"status":200,"revision":${view.revision},"item":`, ...item, '}'];
 }
 

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Count, Deleted, DeletionPage } from '../../../api/answers.js';
 import type { WriteResult } from '../../../services/kv/key.service.js';
-import { itemJson, leaseText, valueJson } from '../../../state-machine/index.js';
+import { itemJson, lifetimeJson, valueJson } from '../../../state-machine/index.js';
 import type { FolderResult, Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
 import { HttpResponse, joinIfCapacity, jsonResponse } from '../../index.js';
 import type { BodyText, HeaderList } from '../../index.js';
@@ -75,7 +75,10 @@ export function rangeResponse(page: {
   const parts: BodyText[] = ['{"items":['];
   for (const [index, item] of page.range.items.entries()) {
     const mark = page.markExpiring && page.isExpiring(item.key) ? ',"expiring":true' : '';
-    parts.push(index === 0 ? '' : ',', ...itemJson(item, page.keysOnly, leftJson(page.lifetimeOf(item.key)) + mark));
+    parts.push(
+      index === 0 ? '' : ',',
+      ...itemJson(item, page.keysOnly, lifetimeJson(page.lifetimeOf(item.key)) + mark),
+    );
   }
   const folders = 'prefixes' in page.range ? `,"prefixes":${JSON.stringify(page.range.prefixes)}` : '';
   parts.push(`]${folders},"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);
@@ -122,17 +125,9 @@ function keyContent({ key, stored, lifetime, form, socket }: ReadKey): Pick<Http
     case 'meta':
       return {
         headers: contentHeaders,
-        body: joinIfCapacity(socket, [...itemJson({ key, ...stored }, false, leftJson(lifetime)), '\n']),
+        body: joinIfCapacity(socket, [...itemJson({ key, ...stored }, false, lifetimeJson(lifetime)), '\n']),
       };
     case 'raw':
       return rawContent(stored, socket);
   }
-}
-
-/** The JSON members for a key's lifetime, each with a leading comma. */
-export function leftJson(lifetime: Lifetime | null): string {
-  if (lifetime === null) {
-    return '';
-  }
-  return 'lease' in lifetime ? `,"lease":"${leaseText(lifetime.lease)}"` : `,"remainingMs":${lifetime.ttlMs}`;
 }

@@ -14,7 +14,7 @@ export function ApiRunTransaction(): MethodDecorator {
     ApiOperation({
       summary: 'Run a transaction',
       description:
-        'Atomically runs `then` if all conditions in `if` hold, and `else` otherwise. All conditions, including nested ones, are evaluated before the first write. Each operation sees earlier writes, and all writes share one revision. Two operations may write the same key only in opposite branches of a transaction.',
+        'Atomically runs `then` if all conditions in `if` hold, and `else` otherwise. All conditions, including nested ones, are evaluated before the first write. Each operation sees earlier writes, and all writes share one revision. Two operations may write the same key only in opposite branches of a transaction. The items of `get` and `list` have `lease` and `remainingMs` from feature level 10.',
     }),
     ApiBody(body),
     ApiJsonResponse('One of the branches ran.', transactionResultSchema),

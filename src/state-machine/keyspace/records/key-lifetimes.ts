@@ -1,5 +1,5 @@
 import { keysPerLeaseMax } from '../../commands/lifetimes.js';
-import type { LeaseId } from '../../commands/lifetimes.js';
+import type { LeaseId, Lifetime } from '../../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
 import type { Slot } from './record-slab.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
@@ -89,6 +89,15 @@ export class KeyLifetimes {
     }
     return isStale;
   }
+}
+
+/** `ttlMs` is negative for a key that has expired and is not deleted yet, so that writing it again postpones nothing. */
+export function lifetimeAt(extra: RecordExtra | null, timeMs: number): Lifetime | undefined {
+  const { lease = null, expiresMs = null } = extra ?? {};
+  if (lease !== null) {
+    return { lease };
+  }
+  return expiresMs === null ? undefined : { ttlMs: expiresMs - timeMs };
 }
 
 const none: ReadonlyMap<Slot, string | null> = new Map();

@@ -278,6 +278,11 @@ export class VersionedMap {
     return this.memory.read(this.slots.get(slot));
   }
 
+  /** Like {@link extraOf}, without a search. */
+  extraOfSlot(slot: Slot): RecordExtra | null {
+    return this.memory.extra(this.slots.get(slot));
+  }
+
   private formOf(slot: Slot): string {
     return this.memory.form(this.slots.get(slot));
   }

@@ -200,7 +200,7 @@ describe('POST /join', () => {
     const response = await join(valid);
     expect([response.statusCode, response.json()]).toMatchObject([
       400,
-      { code: 'INVALID_PARAMETER', detail: expect.stringContaining('raftdb 0.8.0 or later') },
+      { code: 'INVALID_PARAMETER', detail: expect.stringContaining('raftdb 0.9.0 or later') },
     ]);
     expect((await join(valid, { 'raftdb-level': 'x' })).statusCode).toBe(400);
     expect((await join(valid, { 'raftdb-level': String(levelMax) })).statusCode).toBe(200);
