@@ -17,7 +17,7 @@ export interface LaggingState extends Readonly<
 > {
   readonly keyspace: Pick<Keyspace, 'revision' | 'oldestRevision' | 'keyCount' | 'history' | 'versionBytes'>;
   readonly idempotency: Pick<IdempotencyTable, 'entryCount' | 'bytes' | 'memoryBytes' | 'nextExpiryMs'>;
-  readonly quota: Pick<Quota, 'capacities' | 'usedBytes'>;
+  readonly quota: Pick<Quota, 'capacities' | 'usedBytes' | 'dataBytes'>;
   readonly schemas: Pick<Schemas, 'table'>;
   readonly leases: Pick<Leases, 'size' | 'find' | 'list'>;
   readonly auth: Pick<Auth, 'tokens' | 'refusal'>;

@@ -67,17 +67,26 @@ export class AuditLog implements PeriodicTask, OnApplicationShutdown {
   }
 
   /** Notes how `work` ends, or the code of its error. */
-  async during<T>(
+  during<T>(request: Caller, audited: AuditedWork<T>, work: () => Promise<T>): Promise<T> {
+    return this.concluding(request, audited, work, (result) => result);
+  }
+
+  /** @param conclude - Turns the result into the response. A refusal is noted with the code that it throws, so the two cannot differ. */
+  async concluding<T, R>(
     request: Caller,
     { endOf = () => ({ outcome: 'done' }), ...did }: AuditedWork<T>,
     work: () => Promise<T>,
-  ): Promise<T> {
+    conclude: (result: T) => R,
+  ): Promise<R> {
+    let end: ReturnType<typeof endOf> | undefined;
     try {
       const result = await work();
-      this.record(request, { ...did, ...endOf(result) });
-      return result;
+      end = endOf(result);
+      const response = conclude(result);
+      this.record(request, { ...did, ...end });
+      return response;
     } catch (error) {
-      this.record(request, { ...did, outcome: codeOf(error) });
+      this.record(request, { ...did, ...end, outcome: codeOf(error) });
       throw error;
     }
   }

@@ -25,6 +25,7 @@ import type {
 import { Access } from '../auth/access.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
+import type { Problem } from '../context/problem.js';
 import type { RequestContext, Client } from '../context/request-context.js';
 import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
@@ -103,22 +104,21 @@ export class Gateway {
   ): Promise<T> {
     const expiry = context.expiry && (await this.expiries.admit(context));
     const admitted = expiry === undefined ? proposal : { expiresMs: expiry.expiresMs, ...proposal };
-    const result = await this.onBehalfOf(context, {
+    const replicated = this.onBehalfOf(context, {
       level: requiredLevel(proposal),
       attempt: (client) => this.replicate(context, client ?? nameOnly(context.client), admitted),
       isRefused: isUnauthenticated,
     });
-    // The state machine has decided on the permissions. This only records who will be refused once tokens are required.
-    if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
-      this.access.recordIfUnauthorized(context, requiredPermissions(proposal) ?? []);
-    }
-    if (result.kind === 'expiryRejected') {
-      throw this.expiries.rejection(this.store.peek().timeMs);
-    }
-    if (isSharedRefusal(result)) {
-      throw refusalProblem(result, context.client);
-    }
-    return handleResult(result, handlers);
+    const conclude = (result: CommandResult): T => this.conclude(context, proposal, result, handlers);
+    const described = this.audit.isOn ? describeCommand(proposal.command) : null;
+    return described === null
+      ? conclude(await replicated)
+      : this.audit.concluding(context, { ...described, endOf }, () => replicated, conclude);
+  }
+
+  /** The problem of a result that means the same for every command. */
+  problemOf(refusal: CommandResult, client: Client | null): Problem {
+    return refusalProblem(refusal, client, this.store.peek().quota.dataBytes);
   }
 
   /**
@@ -161,16 +161,32 @@ export class Gateway {
     return learned === null || learned.tokenId === client?.tokenId ? result : attempt(learned);
   }
 
+  private conclude<C extends Command, T>(
+    context: RequestContext,
+    proposal: Proposal<C>,
+    result: CommandResult,
+    handlers: Handlers<C, T>,
+  ): T {
+    // The state machine has decided on the permissions. This only records who will be refused once tokens are required.
+    if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
+      this.access.recordIfUnauthorized(context, requiredPermissions(proposal) ?? []);
+    }
+    if (result.kind === 'expiryRejected') {
+      throw this.expiries.rejection(this.store.peek().timeMs);
+    }
+    if (isSharedRefusal(result)) {
+      throw this.problemOf(result, context.client);
+    }
+    return handleResult(result, handlers);
+  }
+
   private replicate(context: RequestContext, client: Client | null, proposal: Admitted): Promise<CommandResult> {
     const validated = (): Promise<CommandResult> => this.sendValidated(context, client, proposal);
-    const replicate = (): Promise<CommandResult> =>
-      needsCheck(this.store.peek().schemas.table, proposal.command)
-        ? validated()
-        : this.send(context, envelopeFor(client, proposal)).then((result) =>
-            result.kind === 'schemaOutdated' ? validated() : result,
-          );
-    const described = this.audit.isOn ? describeCommand(proposal.command) : null;
-    return described === null ? replicate() : this.audit.during(context, { ...described, endOf }, replicate);
+    return needsCheck(this.store.peek().schemas.table, proposal.command)
+      ? validated()
+      : this.send(context, envelopeFor(client, proposal)).then((result) =>
+          result.kind === 'schemaOutdated' ? validated() : result,
+        );
   }
 
   /**

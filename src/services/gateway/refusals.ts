@@ -5,8 +5,6 @@ import { accessProblem } from '../auth/access.js';
 import type { Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 
-export const quotaRemedy = 'Delete keys, or give every member more memory or a higher --store-bytes-max.';
-
 /** The results that mean the same for every command that can have them. The gateway throws them, so no service handles one. */
 const problems = {
   unauthenticated: accessProblem,
@@ -15,10 +13,6 @@ const problems = {
     new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.'),
   idempotencyTableFull: () =>
     new Problem('OVERLOADED', 'No more idempotency keys can be stored; nothing was changed. Retry later.'),
-  quotaExceeded: ({ usedBytes, limitBytes }) => {
-    const detail = `The write would exceed the quota: the store uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}. Nothing was changed. ${quotaRemedy}`;
-    return new Problem('STORAGE_FULL', detail, { members: { usedBytes, limitBytes } });
-  },
   lockLost,
   lockTableFull: () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
   leaseNotFound,
@@ -27,17 +21,30 @@ const problems = {
   leaseTableFull: () => new Problem('OVERLOADED', 'There are too many leases. Nothing was changed.'),
 } satisfies Partial<ResultHandlers<CommandResult['kind'], Problem>>;
 
-export type SharedRefusal = keyof typeof problems;
+export type SharedRefusal = keyof typeof problems | 'quotaExceeded';
 
 export function isSharedRefusal({ kind }: CommandResult): boolean {
-  return kind in problems;
+  return kind in problems || kind === 'quotaExceeded';
 }
 
-/** @throws Error if the result is no shared refusal. */
-export function refusalProblem(result: CommandResult, client: Client | null = null): Problem {
+/** @param dataBytes - See {@link quotaRemedy}. @throws Error if the result is no shared refusal. */
+export function refusalProblem(result: CommandResult, client: Client | null, dataBytes: number): Problem {
+  if (result.kind === 'quotaExceeded') {
+    const { usedBytes, limitBytes } = result;
+    const detail = `The write would exceed the quota: the store uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}. Nothing was changed. ${quotaRemedy({ usedBytes, dataBytes })}`;
+    return new Problem('STORAGE_FULL', detail, { members: { usedBytes, limitBytes } });
+  }
   return result.kind === 'forbidden'
     ? accessProblem(result, client)
-    : handleResult<SharedRefusal, Problem>(result, problems);
+    : handleResult<keyof typeof problems, Problem>(result, problems);
+}
+
+/** What frees the larger part of a full store. The used bytes that are no data are remembered responses beyond their reserve. */
+export function quotaRemedy({ usedBytes, dataBytes }: Record<'usedBytes' | 'dataBytes', number>): string {
+  const responseBytes = usedBytes - dataBytes;
+  return responseBytes > dataBytes
+    ? `Remembered responses to writes with an Idempotency-Key take ${sizeText(responseBytes)} of that, until they expire. Retry later, send a shorter Idempotency-Retention, or give every member more memory or a higher --idempotency-reserve-bytes.`
+    : 'Delete keys, or give every member more memory or a higher --store-bytes-max.';
 }
 
 /** A result handler that fails the request. */

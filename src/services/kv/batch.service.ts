@@ -6,13 +6,13 @@ import type { BatchCommand, BatchResult, BatchWrite, Idempotency, Result } from 
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { RequestContext } from '../context/request-context.js';
-import type { Problem } from '../context/problem.js';
+import { Problem } from '../context/problem.js';
 import { Admission } from '../gateway/admission.js';
 import { Expiries } from '../gateway/expiries.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Handlers } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
-import { refusalProblem, upgradePending } from '../gateway/refusals.js';
+import { upgradePending } from '../gateway/refusals.js';
 import { requiredLevel } from '../gateway/required-level.js';
 import { ClientLimits } from '../limits/client-limits.js';
 import { violationProblem } from '../validation/check-command.js';
@@ -32,7 +32,10 @@ interface BatchSummary {
   readonly isUncertain: boolean;
 }
 
-const handlers: Handlers<BatchCommand, ReadonlyMap<number, BatchResult>> = {
+/** By position. */
+type Results = ReadonlyMap<number, BatchResult>;
+
+const handlers: Handlers<BatchCommand, Results> = {
   batch: ({ results }) => readBatchResults(results),
 };
 
@@ -95,56 +98,69 @@ export class BatchService {
     const applied = this.admission.admitBatch(context, writes.length, () =>
       this.gateway.propose(context, proposal, handlers),
     );
+    const outcomeOf = (write: BatchWrite, results: Results): WriteOutcome =>
+      this.outcomeOf(context, write, results.get(write.position), violations);
     if (this.audit.isOn) {
-      await Promise.all(writes.map((write) => this.auditWrite(context, write, applied)));
+      await Promise.allSettled(writes.map((write) => this.auditWrite(context, write, applied, outcomeOf)));
     }
     const results = await applied;
     return (write) =>
-      outcomeOf(context, write, results.get(write.position), violations) ??
+      outcomeOf(write, results) ??
       (requiredLevel(write) > current ? upgradePending({ current, required: requiredLevel(write) }) : null);
   }
 
   private auditWrite(
     context: RequestContext,
     write: BatchWrite,
-    applied: Promise<ReadonlyMap<number, BatchResult>>,
-  ): Promise<unknown> {
+    applied: Promise<Results>,
+    outcomeOf: (write: BatchWrite, results: Results) => WriteOutcome,
+  ): Promise<void> {
     const described = describeCommand(write.command);
     assert(described !== null, 'the writes of a batch are audited');
-    const endOfWrite = (results: ReadonlyMap<number, BatchResult>): ReturnType<typeof endOf> => {
+    const endOfWrite = (results: Results): ReturnType<typeof endOf> => {
       const result = results.get(write.position);
       return result === undefined ? { outcome: 'SKIPPED' } : endOf(result);
     };
-    return this.audit.during(context, { ...described, endOf: endOfWrite }, () => applied);
+    return this.audit.concluding(
+      context,
+      { ...described, endOf: endOfWrite },
+      () => applied,
+      (results) => {
+        const outcome = outcomeOf(write, results);
+        if (outcome instanceof Problem) {
+          throw outcome;
+        }
+      },
+    );
   }
-}
 
-function outcomeOf(
-  context: RequestContext,
-  write: BatchWrite,
-  result: BatchResult | undefined,
-  violations: Violations | undefined,
-): WriteOutcome {
-  if (result === undefined) {
-    return null;
-  }
-  switch (result.kind) {
-    case 'written':
-    case 'deleted':
-    case 'incremented':
-    case 'conditionFailed':
-      return result;
-    case 'outOfRange':
-    case 'notAnInteger':
-      return incrementProblem(result, write.command);
-    case 'schemaViolation':
-      return violationProblem(violations?.get(write.position));
-    case 'forbidden': {
-      const need = [...(requiredPermissions(write) ?? [])][result.permission];
-      assert(need !== undefined, 'a result belongs to the same request');
-      return refusalProblem({ kind: 'forbidden', need }, context.client);
+  private outcomeOf(
+    context: RequestContext,
+    write: BatchWrite,
+    result: BatchResult | undefined,
+    violations: Violations | undefined,
+  ): WriteOutcome {
+    if (result === undefined) {
+      return null;
     }
-    default:
-      return refusalProblem(result);
+    switch (result.kind) {
+      case 'written':
+      case 'deleted':
+      case 'incremented':
+      case 'conditionFailed':
+        return result;
+      case 'outOfRange':
+      case 'notAnInteger':
+        return incrementProblem(result, write.command);
+      case 'schemaViolation':
+        return violationProblem(violations?.get(write.position));
+      case 'forbidden': {
+        const need = [...(requiredPermissions(write) ?? [])][result.permission];
+        assert(need !== undefined, 'a result belongs to the same request');
+        return this.gateway.problemOf({ kind: 'forbidden', need }, context.client);
+      }
+      default:
+        return this.gateway.problemOf(result, context.client);
+    }
   }
 }

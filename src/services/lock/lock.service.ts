@@ -18,7 +18,7 @@ import { Gateway } from '../gateway/gateway.js';
 import type { Proposal } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
-import { lockLost, refusalProblem, refuseWith } from '../gateway/refusals.js';
+import { lockLost, refuseWith } from '../gateway/refusals.js';
 import { randomLease } from '../lease/random-lease.js';
 import { holderJson } from './holder-json.js';
 import { LockLimits } from './lock-limits.js';
@@ -145,7 +145,7 @@ export class LockService {
       throw new Problem('LOCKED', 'Another client holds the lock.', { jsonMembers: { holder } });
     }
     if ('kind' in outcome) {
-      throw refusalProblem(outcome, context.client);
+      throw this.gateway.problemOf(outcome, context.client);
     }
     return outcome;
   }

@@ -61,10 +61,11 @@ export class QuotaService implements PeriodicTask {
     if (usedBytes < limitBytes * alarmParts.raised) {
       return null;
     }
+    const remedy = quotaRemedy({ usedBytes, dataBytes: this.store.peek().quota.dataBytes });
     const percent = Math.floor((100 * usedBytes) / limitBytes);
     return {
       members: [limitedBy ?? this.settings.id],
-      detail: `the store uses ${percent} % of its quota of ${sizeText(limitBytes)}; writes beyond it are refused. ${quotaRemedy}`,
+      detail: `the store uses ${percent} % of its quota of ${sizeText(limitBytes)}; writes beyond it are refused. ${remedy}`,
       sinceMs: this.warnedAtMs === null ? 0 : Math.round(performance.now() - this.warnedAtMs),
     };
   }

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
-import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
 
@@ -72,4 +73,28 @@ it('a waiter has a second line once it gets the lock', async () => {
     ['LOCKED', undefined],
     ['done', (await waiting).fence],
   ]);
+});
+
+it('the outcome of a refusal is the code of its response, also in a batch', async () => {
+  const file = join(folder, 'refusals.log');
+  const full = await startHttp({ auditFile: file });
+  raiseLevel(full.store);
+  const ask = asking(() => full);
+  const large = 'x'.repeat(600_000);
+  await ask('PUT', '/key/large', large);
+  const capacity = { id: 'node01', storeBytes: 700_000, idempotencyBytes: 65_536, historyBytes: 0 };
+  const data = encodeCommand({ idempotency: null, command: { kind: 'quota', step: 'announce', capacity } });
+  await full.raft.propose(data, { timeoutMs: 1000 });
+  const get = { op: 'get', key: 'large' };
+  const refused = [
+    await ask('PUT', '/key/more', large),
+    await ask('POST', '/txn', { then: [get, get] }),
+    await ask('DELETE', '/lock/free?fence=1'),
+    await ask('PUT', '/key/a?lease=1', 1),
+  ].map(({ body }) => body);
+  const { body } = await ask('POST', '/batch', { operations: [{ op: 'put', key: 'more', value: large }] });
+  const codes = [...refused, ...(body.results as object[])].map((each) => ('code' in each ? each.code : null));
+  expect(codes).toEqual(['STORAGE_FULL', 'RESULT_TOO_LARGE', 'LOCK_LOST', 'LEASE_NOT_FOUND', 'STORAGE_FULL']);
+  expect((await lines(file, 1 + codes.length)).map(({ outcome }) => outcome)).toEqual(['done', ...codes]);
+  await full.close();
 });
