@@ -4,9 +4,9 @@ import type { Settings } from '../../config/table/settings.js';
 import { queueMsMax } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
 import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
+import { isContinueExpected } from '../connections/framing.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import { timeoutMsOf } from '../requests/api-request.js';
-import { isContinueExpected } from './request-headers.js';
 import { ArrivingBody } from './arriving-body.js';
 import type { BodyLimits } from './arriving-body.js';
 import { takeAsArrived, takeAsStream } from './content-types.js';
@@ -57,12 +57,12 @@ function bodyHook(
   { limit, isStream }: { readonly limit: number; readonly isStream: boolean },
 ): OmitThisParameter<preParsingHookHandler> {
   return (request, reply, payload, done) => {
-    const { 'content-length': length = '0', 'transfer-encoding': encoding, expect } = request.headers;
+    const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
     const bytesMax = encoding === undefined ? Number(length) : limit;
     if (bytesMax > limit) {
       throw tooLargeProblem(request);
     }
-    if (isContinueExpected(expect)) {
+    if (isContinueExpected(request.raw)) {
       reply.raw.writeContinue();
     }
     if (isStream) {

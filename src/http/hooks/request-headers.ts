@@ -1,4 +1,5 @@
 import { Problem } from '../../services/context/problem.js';
+import { framingFaultOf } from '../connections/framing.js';
 import { hideContentType } from './content-types.js';
 import { refuseCrossSiteWrite } from './csrf.js';
 import type { RequestHead } from './csrf.js';
@@ -16,7 +17,7 @@ const RAW = /[?&]raw(?:=(?:true)?)?(?:[&#]|$)/i;
 export const checkHeaders: RequestHook = (request, _reply, done) => {
   refuseCrossSiteWrite(request);
   requirePlainUtf8(request);
-  requireKnownExpectation(request);
+  requireKnownFraming(request);
   // Last, because the checks above read it.
   hideContentType(request.raw);
   done();
@@ -39,13 +40,9 @@ function requirePlainUtf8({ url, headers }: RequestHead): void {
   }
 }
 
-function requireKnownExpectation({ headers: { expect } }: RequestHead): void {
-  if (expect !== undefined && !isContinueExpected(expect)) {
-    throw new Problem('EXPECTATION_FAILED', 'Only Expect: 100-continue is supported.');
+function requireKnownFraming({ headers }: RequestHead): void {
+  const fault = framingFaultOf(headers);
+  if (fault !== null) {
+    throw new Problem(fault.code, fault.detail);
   }
-}
-
-/** Whether the client waits for `100 Continue` before it sends its body. */
-export function isContinueExpected(expect: string | undefined): boolean {
-  return expect?.toLowerCase() === '100-continue';
 }

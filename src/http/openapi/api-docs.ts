@@ -30,7 +30,7 @@ export function ApiJsonResponse(
 }
 
 /** A revision or a fencing token as a parameter. */
-export const revisionParameter = { type: 'integer', format: 'int64', minimum: 0 } as const;
+export const revisionParameter = { type: 'integer', minimum: 0 } as const;
 
 /** An optional query parameter, by default a boolean. */
 export function ApiOption(

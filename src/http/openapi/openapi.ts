@@ -1,6 +1,6 @@
 import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
-import type { OpenAPIObject } from '@nestjs/swagger';
+import type { OpenAPIObject, ParameterObject, ReferenceObject } from '@nestjs/swagger';
 import type { Settings } from '../../config/table/settings.js';
 import { programVersion } from '../../config/reading/program-version.js';
 import { indentJson } from '../responses/pretty-json.js';
@@ -66,6 +66,7 @@ const parameterLocations = ['path', 'query', 'header'];
 function completeOperations(path: OpenAPIObject['paths'][string]): void {
   for (const operation of [path.get, path.head, path.put, path.post, path.patch, path.delete]) {
     operation?.parameters?.sort((left, right) => locationRank(left) - locationRank(right));
+    operation?.parameters?.forEach(widenInteger);
     if (operation !== undefined && !JSON.stringify(operation.responses).includes('UNAUTHENTICATED')) {
       operation.security = [];
     }
@@ -80,6 +81,19 @@ function completeOperations(path: OpenAPIObject['paths'][string]): void {
 
 function locationRank(parameter: object): number {
   return 'in' in parameter ? parameterLocations.indexOf(String(parameter.in)) : -1;
+}
+
+/** Generators give an integer 32 bits unless it has a format. `namedSchemas` does the same for bodies. */
+function widenInteger(parameter: ParameterObject | ReferenceObject): void {
+  const schema = 'schema' in parameter ? parameter.schema : undefined;
+  if (
+    schema !== undefined &&
+    'type' in schema &&
+    schema.type === 'integer' &&
+    (schema.maximum ?? Infinity) >= 2 ** 31
+  ) {
+    schema.format = 'int64';
+  }
 }
 
 /** A script, because the explorer's path can have a proxy's prefix and a trailing slash. */

@@ -115,7 +115,8 @@ export class ResponseSender {
       endResponse(raw, body);
       return;
     }
-    if (body === null) {
+    // For HEAD, Node ignores a write and keeps the headers back.
+    if (body === null || request.method === 'HEAD') {
       raw.flushHeaders();
     } else {
       raw.write(body);

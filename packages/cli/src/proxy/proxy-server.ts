@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, STATUS_CODES } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { framingFaultOf } from '../../../../src/http/connections/framing.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import type { Forwarder } from '../../../client/src/forwarding/forwarder.js';
 import type { Method } from '../../../client/src/index.js';
@@ -132,11 +133,12 @@ export class ProxyServer {
     const { request, signal } = caller;
     const { method, url: target = '', headers } = request;
     const path = admit(request);
+    const fault = framingFaultOf(headers);
+    if (fault !== null) {
+      throw new Refusal(fault.code, fault.detail);
+    }
     if (path === '/livez') {
       return alive;
-    }
-    if (!/^(?:100-continue)?$/i.test(headers.expect ?? '')) {
-      throw new Refusal('EXPECTATION_FAILED', 'Only Expect: 100-continue is supported.');
     }
     // No lock is lost to an overload.
     if (!/^\/(?:lease|lock)\//.test(path) || (method === 'POST' && path.startsWith('/lock/'))) {

@@ -41,6 +41,7 @@ import {
   waitingProblems,
 } from '../../index.js';
 import type { HttpResponse, ApiRequest, ProblemCode } from '../../index.js';
+import { isEmptyBody } from '../shared/empty-body.js';
 import { ChangeResponder } from './change-responder.js';
 
 /** What every change of the members and the leader can answer. */
@@ -164,10 +165,9 @@ export class ClusterController {
   @Post('cluster/leader')
   // Programs that were made from the API document call it by this name.
   handOver(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const { id: target = null } =
-      request.body.length === 0
-        ? {}
-        : readJsonBody(request.body, { schema: transferSchema, hint: 'with the id of a voter or none' });
+    const { id: target = null } = isEmptyBody(request.body)
+      ? {}
+      : readJsonBody(request.body, { schema: transferSchema, hint: 'with the id of a voter or none' });
     return this.routing.serve(request, async () => jsonResponse(await this.admin.transferLeadership(request, target)));
   }
 

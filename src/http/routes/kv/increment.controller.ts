@@ -3,9 +3,10 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { KeyService } from '../../../services/kv/key.service.js';
-import { ApiRequestId, jsonResponse, LeaderRouting, ParsedRequest, Problem, RoutePolicy } from '../../index.js';
+import { ApiRequestId, jsonResponse, LeaderRouting, ParsedRequest, RoutePolicy } from '../../index.js';
 import type { ApiRequest, HttpResponse } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
+import { requireEmptyBody } from '../shared/empty-body.js';
 import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { lifetimeOf } from '../shared/lifetime.js';
@@ -13,10 +14,6 @@ import { checkedKey } from '../shared/read-options.js';
 import { refuseCondition } from './conditions.js';
 import { amountsOf } from './increment-amounts.js';
 import { ApiIncrement } from './increment.api-docs.js';
-
-/** What HTTP libraries send for a POST without contents. */
-const emptyBodies = /^\s*(?:\{\s*\}|null|"")?\s*$/;
-const emptyBodyBytesMax = 16;
 
 /** Counters over HTTP. */
 @ApiTags('keys')
@@ -35,7 +32,8 @@ export class IncrementController {
   @RoutePolicy({ access: 'token', isWrite: true })
   incrementKey(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request, 'use the bounds min and max, or a transaction');
-    refuseBody(request.body);
+    // Ignoring an amount in the body would add 1 instead.
+    requireEmptyBody(request.body, 'An increment has no body. Pass its parameters in the query, as in ?by=5.');
     const key = checkedKey(request.rest);
     const increment = { key, ...amountsOf((name) => request.query.text(name)), lifetime: lifetimeOf(request) };
     const write = { resource: `/increment/${key}`, retentionMs: this.settings.idempotencyRetentionMs };
@@ -44,12 +42,5 @@ export class IncrementController {
     return this.routing.serve(request, async () =>
       jsonResponse(await this.keys.increment(request, increment, options)),
     );
-  }
-}
-
-/** Ignoring an amount in the body would add 1 instead. */
-function refuseBody(body: Uint8Array): void {
-  if (body.length > emptyBodyBytesMax || !emptyBodies.test(String.fromCharCode(...body))) {
-    throw new Problem('INVALID_PARAMETER', 'An increment has no body. Pass its parameters in the query, as in ?by=5.');
   }
 }

@@ -5,13 +5,14 @@ import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { LEASES_PER_PAGE_MAX, LeaseService } from '../../../services/lease/lease.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
-import { ApiRequestId, JsonBody, jsonResponse, ParsedRequest, readJsonBody, RoutePolicy } from '../../index.js';
+import { ApiRequestId, JsonBody, jsonResponse, ParsedRequest, RoutePolicy } from '../../index.js';
 import type { HttpResponse, ApiRequest } from '../../index.js';
+import { requireEmptyBody } from '../shared/empty-body.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { parseLease, parseTtl } from '../shared/lifetime.js';
 import { freshnessOf } from '../shared/read-options.js';
 import { ApiGrantLease, ApiKeepAlive, ApiListLeases, ApiRevokeLease, ApiShowLease } from './lease.api-docs.js';
-import { leaseBodySchema, noBodySchema } from './lease.dto.js';
+import { leaseBodySchema } from './lease.dto.js';
 
 /** Leases over HTTP. */
 @ApiTags('leases')
@@ -49,9 +50,7 @@ export class LeaseController {
   @RoutePolicy({ access: 'token', clientLimit: 'none' })
   async keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const lease = parseLease(id);
-    if (request.body.length > 0) {
-      readJsonBody(request.body, { schema: noBodySchema, hint: 'without fields: a lease keeps its ttl' });
-    }
+    requireEmptyBody(request.body, 'A keepalive has no body: a lease keeps its ttl.');
     return jsonResponse(await this.leases.keepAlive(request, lease));
   }
 

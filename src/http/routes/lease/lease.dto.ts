@@ -9,9 +9,6 @@ export const leaseBodySchema = z
   })
   .meta({ id: 'LeaseRequest', examples: [{ ttl: '30s' }] });
 
-/** Body of a keepalive, if it has one. */
-export const noBodySchema = z.strictObject({});
-
 export const leaseSchema = z
   .object({
     lease: z.string().meta({ description: 'Lease ID, in hexadecimal.' }),

@@ -8,6 +8,13 @@ import { kept } from '../../../support/kept.js';
 const golden = new URL('../../../support/http/openapi.json', import.meta.url);
 const methods = ['get', 'head', 'put', 'post', 'delete', 'patch', 'options'];
 
+interface Schema {
+  readonly type?: unknown;
+  readonly format?: string;
+  readonly minimum?: number;
+  readonly maximum?: number;
+}
+
 interface Parameter {
   readonly name: string;
   readonly in: 'path' | 'query' | 'header';
@@ -50,6 +57,14 @@ function operations(): { route: string; path: string; operation: Operation }[] {
       .filter(([method]) => methods.includes(method))
       .map(([method, operation]) => ({ route: `${method.toUpperCase()} ${path}`, path, operation })),
   );
+}
+
+/** Every object in a part of the document, which may be a schema, with its JSON pointer. */
+function schemasIn(part: unknown, pointer: string): (readonly [string, Schema])[] {
+  if (typeof part !== 'object' || part === null) {
+    return [];
+  }
+  return [[pointer, part], ...Object.entries(part).flatMap(([name, inner]) => schemasIn(inner, `${pointer}/${name}`))];
 }
 
 test('the document is the golden one; REWRITE=1 writes it anew', async () => {
@@ -218,6 +233,14 @@ test('the errors that a caller handles are listed, and the general ones share a 
     Object.keys(document.paths['/key/{path}']?.[method]?.responses ?? {}).join(' ');
   expect(statusesOf('put')).toBe('200 307 400 404 409 412 413 422 503 504 507 default');
   expect(statusesOf('get')).toBe('200 304 307 400 404 410 412 503 504 default');
+});
+
+test('every integer that can exceed 32 bits has the format int64, because generators choose 32 bits otherwise', () => {
+  const narrow = schemasIn(document, '').filter(
+    ([, { type, format: bits, minimum = -Infinity, maximum = Infinity }]) =>
+      [type].flat().includes('integer') && bits !== 'int64' && (minimum < -(2 ** 31) || maximum >= 2 ** 31),
+  );
+  expect(narrow.map(([pointer]) => pointer)).toEqual([]);
 });
 
 test('every reference leads to a component', () => {
