@@ -4,7 +4,7 @@ import type { Settings } from '../../config/table/settings.js';
 import { queueMsMax } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
 import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import { isContinueExpected } from '../connections/framing.js';
+import { isContinueExpected } from '../../api/framing.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import { timeoutMsOf } from '../requests/api-request.js';
 import { ArrivingBody } from './arriving-body.js';
@@ -62,7 +62,7 @@ function bodyHook(
     if (bytesMax > limit) {
       throw tooLargeProblem(request);
     }
-    if (isContinueExpected(request.raw)) {
+    if (isContinueExpected(request.headers, request.raw.httpVersion)) {
       reply.raw.writeContinue();
     }
     if (isStream) {

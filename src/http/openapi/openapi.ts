@@ -65,8 +65,7 @@ const parameterLocations = ['path', 'query', 'header'];
 
 function completeOperations(path: OpenAPIObject['paths'][string]): void {
   for (const operation of [path.get, path.head, path.put, path.post, path.patch, path.delete]) {
-    operation?.parameters?.sort((left, right) => locationRank(left) - locationRank(right));
-    operation?.parameters?.forEach(widenInteger);
+    operation?.parameters?.sort((left, right) => locationRank(left) - locationRank(right)).forEach(widenInteger);
     if (operation !== undefined && !JSON.stringify(operation.responses).includes('UNAUTHENTICATED')) {
       operation.security = [];
     }

@@ -73,7 +73,7 @@ export class Testbed {
     const revision = store.revision();
     const records = [this.commands, raft.changes, raft.handOvers];
     records.forEach((record) => record.splice(0));
-    raft.lastTimeoutMs = null;
+    Object.assign(raft, { lastTimeoutMs: null });
     const wire = await Wire.open(this.entrance === 'a node' ? this.proxied.link.nodePort : this.proxied.proxy.port);
     try {
       const { status, body, isJson } = await framing(wire, message);

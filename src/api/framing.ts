@@ -1,7 +1,11 @@
 /* What the headers of a request say about how its body travels. A node and `raftctl proxy` judge them alike. */
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
 const CONTINUE = /^100-continue$/i;
+
+interface FramingHeaders {
+  readonly 'transfer-encoding'?: string | undefined;
+  readonly expect?: string | undefined;
+}
 
 interface FramingFault {
   readonly code: 'UNSUPPORTED_MEDIA_TYPE' | 'EXPECTATION_FAILED';
@@ -9,7 +13,7 @@ interface FramingFault {
 }
 
 /** Why the request must be refused; null if its body can be read. */
-export function framingFaultOf({ 'transfer-encoding': codings, expect }: IncomingHttpHeaders): FramingFault | null {
+export function framingFaultOf({ 'transfer-encoding': codings, expect }: FramingHeaders): FramingFault | null {
   // Node's parser rejects the request unless its last coding is `chunked`, but passes on the bytes of earlier codings as if
   // they were the body. Repeated headers arrive as one list.
   if (codings?.includes(',') === true) {
@@ -25,6 +29,6 @@ export function framingFaultOf({ 'transfer-encoding': codings, expect }: Incomin
  * Whether the client waits for `100 Continue` before it sends its body. A client of HTTP/1.0 would take that for the
  * final response (RFC 9110 §10.1.1).
  */
-export function isContinueExpected({ headers: { expect }, httpVersion }: IncomingMessage): boolean {
+export function isContinueExpected({ expect }: FramingHeaders, httpVersion: string): boolean {
   return expect !== undefined && httpVersion === '1.1' && CONTINUE.test(expect);
 }
