@@ -64,7 +64,7 @@ describeWhereAllowed('the installation on a machine, as root', () => {
 
   it('puts the programs on the path, and gives each name an address that others reach', async () => {
     expect(await follow(operation('machines', 'Prepare the machines'))).toMatch(
-      /^0\.8\.0\n127\.78\.\d+\.1 +host-01\n127\.78\.\d+\.2 +host-02\n127\.78\.\d+\.3 +host-03\n/m,
+      /^0\.9\.0\n127\.78\.\d+\.1 +host-01\n127\.78\.\d+\.2 +host-02\n127\.78\.\d+\.3 +host-03\n/m,
     );
     expect(await copy.run('raftctl --help')).toContain('The command-line client for raftdb.');
   });
