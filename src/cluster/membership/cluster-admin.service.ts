@@ -47,19 +47,8 @@ export class ClusterAdminService {
    */
   async transferLeadership(context: RequestContext, target: string | null): Promise<Leader> {
     await this.requireAdmin(context);
-    await this.requireCandidate(target);
-    try {
-      const audited = { action: 'leader transfer', on: { to: target } };
-      const leaderId = await this.expiries.guard(context, 'term', async (expiry) => {
-        await this.expiries.requireUnexpired(context, expiry);
-        return this.audit.during(context, audited, () =>
-          this.raft.transferLeadership(target, context.deadline, expiry?.version),
-        );
-      });
-      return { leaderId, term: this.raft.status().term };
-    } catch (error) {
-      throw error instanceof LeadershipNotTransferredError ? notTransferred : error;
-    }
+    const audited = { action: 'leader transfer', on: { to: target } };
+    return this.audit.during(context, audited, () => this.transfer(context, target));
   }
 
   /**
@@ -69,33 +58,26 @@ export class ClusterAdminService {
    */
   async raiseLevel(context: RequestContext): Promise<number> {
     await this.requireAdmin(context);
-    const next = this.level.nextLevel();
-    if (next !== null) {
-      return this.level.raise(next, context.deadline);
-    }
-    const older = this.level.heldBackBy();
-    if (older.length > 0) {
-      const detail = `${older.join(', ')} cannot read level ${levelMax}, or this node is not connected to it; nothing was changed. Every member needs raftdb ${versionOfLevel(levelMax)} or later. Upgrade the members that are named, or remove those that are gone.`;
-      throw new Problem('UPGRADE_PENDING', detail);
-    }
-    return this.raft.status().level;
+    return this.audit.during(context, { action: 'level raise', on: {} }, () => this.raise(context));
   }
 
   /** Overrides the members file of this node. @throws Problem CONFLICT; ConsensusError. */
   async announceSize(context: RequestContext, size: AnnouncedSize): Promise<void> {
     await this.requireAdmin(context);
-    if (!this.membersFile.isGiven) {
-      throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');
+    await this.audit.during(context, { action: 'cluster size', on: { ...size } }, () => this.announce(context, size));
+  }
+
+  private async transfer(context: RequestContext, target: string | null): Promise<Leader> {
+    await this.requireCandidate(target);
+    try {
+      const leaderId = await this.expiries.guard(context, 'term', async (expiry) => {
+        await this.expiries.requireUnexpired(context, expiry);
+        return this.raft.transferLeadership(target, context.deadline, expiry?.version);
+      });
+      return { leaderId, term: this.raft.status().term };
+    } catch (error) {
+      throw error instanceof LeadershipNotTransferredError ? notTransferred : error;
     }
-    await this.expiries.guard(context, 'appliedIndex', async (expiry) => {
-      await this.expiries.requireUnexpired(context, expiry);
-      if (expiry !== undefined && expiry.version < this.announcedIndex) {
-        throw new OutdatedChangeError('a size has been announced since');
-      }
-      this.announcedIndex = this.raft.status().appliedIndex;
-      this.membersFile.announce(size);
-    });
-    this.audit.record(context, { action: 'cluster size', on: { ...size }, outcome: 'done' });
   }
 
   private async requireCandidate(target: string | null): Promise<void> {
@@ -115,6 +97,33 @@ export class ClusterAdminService {
     if (known?.healthy === false) {
       throw new Problem('CONFLICT', 'The leader has no contact with this member. The leader is unchanged.');
     }
+  }
+
+  private async raise(context: RequestContext): Promise<number> {
+    const next = this.level.nextLevel();
+    if (next !== null) {
+      return this.level.raise(next, context.deadline);
+    }
+    const older = this.level.heldBackBy();
+    if (older.length > 0) {
+      const detail = `${older.join(', ')} cannot read level ${levelMax}, or this node is not connected to it; nothing was changed. Every member needs raftdb ${versionOfLevel(levelMax)} or later. Upgrade the members that are named, or remove those that are gone.`;
+      throw new Problem('UPGRADE_PENDING', detail);
+    }
+    return this.raft.status().level;
+  }
+
+  private async announce(context: RequestContext, size: AnnouncedSize): Promise<void> {
+    if (!this.membersFile.isGiven) {
+      throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');
+    }
+    await this.expiries.guard(context, 'appliedIndex', async (expiry) => {
+      await this.expiries.requireUnexpired(context, expiry);
+      if (expiry !== undefined && expiry.version < this.announcedIndex) {
+        throw new OutdatedChangeError('a size has been announced since');
+      }
+      this.announcedIndex = this.raft.status().appliedIndex;
+      this.membersFile.announce(size);
+    });
   }
 }
 

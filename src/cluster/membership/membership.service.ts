@@ -24,6 +24,8 @@ interface RequestedChange {
   /** The member that the change excludes although it may still be running; null: none. */
   readonly excludedId: string | null;
   readonly audited: Pick<AuditEntry, 'action' | 'on'>;
+  /** Turns a refusal into what the caller is told, and returns any other error as it is. */
+  readonly problemOf: (error: unknown) => unknown;
 }
 
 /** Adds and removes members on request, on any node. The rules that protect the quorum are in `raft/`. */
@@ -73,44 +75,47 @@ export class MembershipService {
     if (!context.isMember) {
       await this.admin.requireAdmin(context);
     }
-    try {
-      return await this.propose(context, {
-        change: { kind: 'join', member: { id, instanceId, httpAddr, raftAddr, promote: !learner }, replace },
-        // A node that joins names its instance, and takes the place of one whose data are lost.
-        excludedId: replace && instanceId === null ? id : null,
-        audited: { action: 'member join', on: { id, httpAddr, raftAddr, replace } },
-      });
-    } catch (error) {
-      throw joinProblem(error, node, this.raft.status().configuration);
-    }
+    return this.propose(context, {
+      change: { kind: 'join', member: { id, instanceId, httpAddr, raftAddr, promote: !learner }, replace },
+      // A node that joins names its instance, and takes the place of one whose data are lost.
+      excludedId: replace && instanceId === null ? id : null,
+      audited: { action: 'member join', on: { id, httpAddr, raftAddr, replace } },
+      problemOf: (error) => joinProblem(error, node, this.raft.status().configuration),
+    });
   }
 
   /** A leader that is to be removed transfers leadership first. @throws Problem NOT_FOUND, CONFLICT; ConsensusError. */
   async remove(context: RequestContext, id: string): Promise<ChangeResult> {
     // This also proves that the leader is alive before the request is forwarded to it.
     await this.admin.requireAdmin(context);
-    try {
-      const audited = { action: 'member remove', on: { id } };
-      return await this.propose(context, { change: { kind: 'remove', id }, excludedId: id, audited });
-    } catch (error) {
-      throw removalProblem(error);
-    }
+    const audited = { action: 'member remove', on: { id } };
+    return this.propose(context, {
+      change: { kind: 'remove', id },
+      excludedId: id,
+      audited,
+      problemOf: removalProblem,
+    });
   }
 
   private propose(context: RequestContext, requested: RequestedChange): Promise<ChangeResult> {
-    const { excludedId, audited } = requested;
+    const { excludedId, audited, problemOf } = requested;
     const { deadline } = context;
+    const refuse = (error: unknown): never => {
+      throw problemOf(error);
+    };
     return this.expiries.guard(context, 'appliedIndex', async (expiry): Promise<ChangeResult> => {
       const condition = expiry && { unchangedSince: expiry.version, expiresMs: expiry.expiresMs };
       const change = { ...requested.change, condition };
       if (excludedId !== null) {
-        await this.stepDown(excludedId, change, deadline);
+        await this.stepDown(excludedId, change, deadline).catch(refuse);
         const leaderAddress = await this.forwardingAddress(excludedId, deadline);
         if (leaderAddress !== undefined) {
           return { kind: 'forward', leaderAddress };
         }
       }
-      const outcome = await this.audit.during(context, audited, () => this.raft.changeMembership(change, deadline));
+      const outcome = await this.audit.during(context, audited, () =>
+        this.raft.changeMembership(change, deadline).catch(refuse),
+      );
       return { kind: 'committed', outcome };
     });
   }

@@ -155,11 +155,13 @@ export class Authenticator {
     if (refusal === null) {
       return;
     }
-    if (isWrite) {
-      this.audit.record(caller, { action: caller.operation, on: {}, outcome: refusal.kind.toUpperCase() });
-    }
     const { client } = caller;
-    throw (client === null ? jwtProblem(credentials) : this.expiryProblem(client)) ?? accessProblem(refusal, client);
+    const problem =
+      (client === null ? jwtProblem(credentials) : this.expiryProblem(client)) ?? accessProblem(refusal, client);
+    if (isWrite) {
+      this.audit.record(caller, { action: caller.operation, on: {}, outcome: problem.code });
+    }
+    throw problem;
   }
 
   private expiryProblem({ tokenId }: Client): Problem | null {

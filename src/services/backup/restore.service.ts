@@ -105,7 +105,9 @@ export class RestoreService {
     this.isBusy = true;
     try {
       const did = { action: 'restore', on: {} };
-      const revision = await this.audit.during(context, did, () => this.run(context, steps, upload));
+      const revision = await this.audit.during(context, did, () =>
+        this.run(context, steps, upload).catch(refuseMalformed),
+      );
       this.logger.log(
         `${counted(steps.keyCount, 'key was', 'keys were')} restored, the revision is ${revision}${leftOutText(steps.leftOut)}`,
       );
@@ -114,7 +116,7 @@ export class RestoreService {
       if (steps.hasBegun) {
         await this.giveUp(context, id);
       }
-      throw error instanceof MalformedBytesError ? new Problem('INVALID_BACKUP', sentence(error.message)) : error;
+      throw error;
     } finally {
       this.isBusy = false;
     }
@@ -300,4 +302,8 @@ async function nextWithin(pieces: AsyncIterator<unknown>, pauseMs: number): Prom
     throw new Problem('REQUEST_TIMEOUT', 'Timed out waiting for the rest of the body; nothing was changed.');
   }
   return next;
+}
+
+function refuseMalformed(error: unknown): never {
+  throw error instanceof MalformedBytesError ? new Problem('INVALID_BACKUP', sentence(error.message)) : error;
 }

@@ -164,8 +164,9 @@ export class LockService {
     }
     const { refusal, isLeaseBorrowed } = this.store.read().locks.checkRelease(holder, context.client ?? undefined);
     if (refusal !== null) {
-      this.audit.record(context, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
-      throw accessProblem(refusal, context.client);
+      const problem = accessProblem(refusal, context.client);
+      this.audit.record(context, { action: 'lock release', on: { lock: fence.lock }, outcome: problem.code });
+      throw problem;
     }
     return isLeaseBorrowed ? { fence, command: { kind: 'delete', key: holder.key, condition: null } } : release;
   }

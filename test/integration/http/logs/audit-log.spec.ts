@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { RemovalRefusedError } from '../../../../src/consensus/callers/consensus.errors.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
 import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
@@ -97,4 +98,18 @@ it('the outcome of a refusal is the code of its response, also in a batch', asyn
   expect(codes).toEqual(['STORAGE_FULL', 'RESULT_TOO_LARGE', 'LOCK_LOST', 'LEASE_NOT_FOUND', 'STORAGE_FULL']);
   expect((await lines(file, 1 + codes.length)).map(({ outcome }) => outcome)).toEqual(['done', ...codes]);
   await full.close();
+});
+
+it('a refused restore or change of the cluster has a line with the code of its response', async () => {
+  const ask = asking(() => http);
+  const before = (await lines(auditFile, 0)).length;
+  jest.spyOn(http.raft, 'changeMembership').mockRejectedValue(new RemovalRefusedError('unknownMember'));
+  const codes = [
+    await ask('POST', '/restore', 'no backup'),
+    await ask('DELETE', '/cluster/members/absent'),
+    await ask('POST', '/cluster/leader', { id: 'absent' }),
+    await ask('POST', '/cluster/level'),
+  ].map(({ body }) => body.code ?? 'done');
+  expect(codes).toEqual(['INVALID_BACKUP', 'NOT_FOUND', 'NOT_FOUND', 'done']);
+  expect((await lines(auditFile, before + codes.length)).slice(before).map(({ outcome }) => outcome)).toEqual(codes);
 });
