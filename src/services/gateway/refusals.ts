@@ -5,6 +5,9 @@ import { accessProblem } from '../auth/access.js';
 import type { Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 
+const responsesRemedy =
+  'Retry later, send a shorter Idempotency-Retention, or give every member more memory or a higher --idempotency-reserve-bytes.';
+
 /** The results that mean the same for every command that can have them. The gateway throws them, so no service handles one. */
 const problems = {
   unauthenticated: accessProblem,
@@ -12,7 +15,7 @@ const problems = {
   idempotencyKeyReused: () =>
     new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.'),
   idempotencyTableFull: () =>
-    new Problem('OVERLOADED', 'No more idempotency keys can be stored; nothing was changed. Retry later.'),
+    new Problem('OVERLOADED', `No more idempotency keys can be stored; nothing was changed. ${responsesRemedy}`),
   lockLost,
   lockTableFull: () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
   leaseNotFound,
@@ -43,7 +46,7 @@ export function refusalProblem(result: CommandResult, client: Client | null, dat
 export function quotaRemedy({ usedBytes, dataBytes }: Record<'usedBytes' | 'dataBytes', number>): string {
   const responseBytes = usedBytes - dataBytes;
   return responseBytes > dataBytes
-    ? `Remembered responses to writes with an Idempotency-Key take ${sizeText(responseBytes)} of that, until they expire. Retry later, send a shorter Idempotency-Retention, or give every member more memory or a higher --idempotency-reserve-bytes.`
+    ? `Remembered responses to writes with an Idempotency-Key take ${sizeText(responseBytes)} of that, until they expire. ${responsesRemedy}`
     : 'Delete keys, or give every member more memory or a higher --store-bytes-max.';
 }
 

@@ -33,6 +33,7 @@ test('a store that is full of remembered responses names them, and has room agai
     expect(remedy).toMatch(/Remembered responses .* Retry later/);
     expect(remedy).not.toMatch(/delete/i);
   }
+  expect((await ask('PUT', '/key/counter', 1, headers(-2))).body.detail).toMatch(/shorter Idempotency-Retention/);
   await passTime(http, 61_000);
   expect(await ask('PUT', '/key/another', 1, headers(-1))).toMatchObject({ status: 200 });
 });
