@@ -67,9 +67,11 @@ export function unlessUncertain(
   }
   const { message, code, status, requestId, details } = error;
   const facts = keepsCode ? { code, requestId, details } : ({ code: 'OUTCOME_UNKNOWN' } as const);
-  const text = keepsCode
-    ? `${message} An attempt got no definite response, so the write may have happened.`
-    : `The write may have happened: an earlier attempt got no definite response. The last attempt failed: ${message}`;
+  // A node's "Nothing was changed" is true only of the attempt that it has refused.
+  const text =
+    keepsCode && status === null
+      ? `${message} An attempt got no definite response, so the write may have happened.`
+      : `The write may have happened: an earlier attempt got no definite response. The last attempt failed: ${message}`;
   return new RaftdbError(text, { ...facts, status, mayHaveHappened: true, cause: error });
 }
 

@@ -197,3 +197,13 @@ it('writes with exactJson what JSON.stringify writes, around raw values', () => 
   cycle.push({ cycle });
   expect(() => exactJson.stringify(cycle)).toThrow(/contains itself/);
 });
+
+it('quotes a refusal as that of the last attempt if an earlier one may have happened', async () => {
+  const { client } = scriptedClient((_request, number) =>
+    number === 1 ? gatewayTimeout() : problem(404, 'LEASE_NOT_FOUND'),
+  );
+  expect(await outcomeAfter(1000, calls['put with keepTtl'](client))).toMatchObject({
+    code: 'LEASE_NOT_FOUND',
+    message: expect.stringMatching(/^The write may have happened: .* The last attempt failed: /),
+  });
+});
