@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../../../src/api/problem-kinds.js';
 import type { ProblemCode } from '../../../../src/api/problems.js';
-import { RaftdbError } from '../../../client/src/errors.js';
+import { hasCode, RaftdbError } from '../../../client/src/errors.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import { failureOf } from '../exit-codes.js';
 import { inCommands } from '../server-texts.js';
@@ -49,6 +49,10 @@ export class Refusal extends Error {
         'OUTCOME_UNKNOWN',
         `The write may or may not be applied, now or later. ${inCommands(error.message)}`,
       );
+    }
+    // The request has timed out in the proxy's queue while the nodes were serving others.
+    if (hasCode(error.cause, 'OVERLOADED')) {
+      return Refusal.of(error.cause);
     }
     if (error.code === 'UPGRADE_PENDING') {
       return new Refusal(error.code, message);

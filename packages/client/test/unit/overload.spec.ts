@@ -96,6 +96,18 @@ describe('at four times what the cluster serves', () => {
     expect(Math.max(...counts.values())).toBe(32 + 4 * laneSizes.calls);
   });
 
+  it.each([
+    ['OVERLOADED', (request: Sent) => slowly(request)],
+    [undefined, () => problem(503, 'NO_LEADER')],
+  ])('the cause of a timeout in the queue is %s', async (code, respond) => {
+    const { client } = scriptedClient(respond);
+    const { ends } = await offer((number) => txn(client, number), { count: 16, seconds: 15 });
+    const timedOut = ends.filter(({ error }) => error?.message.includes('connections were busy'));
+    expect(new Set(timedOut.map(({ error }) => (error?.cause as RaftdbError | undefined)?.code))).toEqual(
+      new Set([code]),
+    );
+  });
+
   it('a later burst has its whole timeout again', async () => {
     const { client } = scriptedClient((request) => slowly(request));
     await offer((number) => txn(client, number), { count: 16, seconds: 25 });

@@ -125,9 +125,9 @@ export class Pool {
     }
   }
 
-  protected timeOut(waiter: Waiter): void {
+  protected timeOut(waiter: Waiter, cause?: RaftdbError): void {
     const message = `The call timed out before it was sent: all ${this.size} connections were busy. If the nodes are up, raise timeoutMs or make fewer calls at once.`;
-    this.dismiss(waiter, queueTimeout(message, this.obstacle()));
+    this.dismiss(waiter, queueTimeout(message, this.obstacle(), cause));
   }
 
   protected dismiss(waiter: Waiter, reason: unknown): void {

@@ -8,9 +8,6 @@ import type { Waiter } from './pool.js';
  */
 const shrinkFactor = 4;
 
-const surplusMessage =
-  'The call was not sent: this client makes calls faster than the cluster serves them. Make fewer calls at once, or raise timeoutMs.';
-
 /**
  * A pool whose completed calls level off when a program keeps making more than the cluster serves (ADR 29).
  *
@@ -54,16 +51,17 @@ export class SheddingPool extends Pool {
 
   protected override timeOut(waiter: Waiter): void {
     const { queuedMs, startedBefore, deadline } = waiter;
-    if (this.history.respondedMs > queuedMs) {
+    const { respondedMs, failedMs } = this.history;
+    if (respondedMs > queuedMs) {
       this.overload = { startedCount: this.startedCount - startedBefore, waitedMs: deadline.leaveQueueByMs - queuedMs };
     }
-    super.timeOut(waiter);
+    super.timeOut(waiter, respondedMs > queuedMs && failedMs < queuedMs ? surplusError() : undefined);
   }
 
   private shed(): void {
     const { waiters } = this;
     const keptCount = waiters.size - this.arrivals - shrinkFactor * this.size;
-    const error = new RaftdbError(surplusMessage, { code: 'OVERLOADED', status: null });
+    const error = surplusError();
     this.arrivals = 0;
     while (waiters.first !== null && waiters.size > keptCount && this.isSurplus(waiters.first)) {
       this.dismiss(waiters.first, error);
@@ -79,4 +77,10 @@ export class SheddingPool extends Pool {
       deadline.leaveQueueByMs - queuedMs < 2 * overload.waitedMs
     );
   }
+}
+
+function surplusError(): RaftdbError {
+  const message =
+    'The call was not sent: this client makes calls faster than the cluster serves them. Make fewer calls at once, or raise timeoutMs.';
+  return new RaftdbError(message, { code: 'OVERLOADED', status: null });
 }
