@@ -67,6 +67,18 @@ export class Admission {
     return this.admit(context, this.batched, writeCount, write);
   }
 
+  /**
+   * Refuses a batch that {@link admitBatch} would refuse at once, before `run` parses it. Parsing the surplus of an overload would take
+   * the time that the admitted batches need.
+   *
+   * @param countWrites - Called only while batches wait. It may count too few.
+   */
+  screenBatch<T>(context: WaitingContext, countWrites: () => number, run: () => Promise<T>): Promise<T> {
+    const { batched } = this;
+    const count = batched.waiting.size > 0 ? countWrites() : 0;
+    return count > 0 && !this.canWait(context, batched, count) ? this.refuseNextTurn(batched, count) : run();
+  }
+
   private async admit<T>(
     context: WaitingContext,
     budget: WriteBudget,
@@ -74,7 +86,9 @@ export class Admission {
     write: (release: () => void) => Promise<T>,
   ): Promise<T> {
     if (!budget.tryTake(cost)) {
-      await this.waitForShare(context, budget, cost);
+      await (this.canWait(context, budget, cost)
+        ? this.waitForShare(context, budget, cost)
+        : this.refuseNextTurn(budget, cost));
     }
     const admittedMs = performance.now();
     let hasShare = true;
@@ -92,33 +106,43 @@ export class Admission {
     }
   }
 
+  private canWait(context: WaitingContext, budget: WriteBudget, cost: number): boolean {
+    return (
+      budget.waiting.size < this.settings.proposalsPendingMax &&
+      budget.expectedWaitMs(cost) <= waitMsMax(context, budget)
+    );
+  }
+
+  /** Clients that retry at once could otherwise keep this turn of the event loop from ending. */
+  private refuseNextTurn(budget: WriteBudget, cost: number): Promise<never> {
+    return new Promise((_, reject) => {
+      setImmediate(() => {
+        reject(this.refusal(budget, cost));
+      });
+    });
+  }
+
+  /** Counts a refusal. @returns The problem to respond with. */
+  private refusal(budget: WriteBudget, cost: number): Problem {
+    this.raft.recordRefusal(budget === this.batched ? cost : 1);
+    return overloaded;
+  }
+
   /**
    * Waits first for the budget, and then for a step of the scheduler, in which the body may be parsed. One timer limits both waits.
    * If it resolves, the share is taken.
    */
   private waitForShare(context: WaitingContext, budget: WriteBudget, cost: number): Promise<void> {
     return new Promise((resolve, reject) => {
-      const refuse = (): void => {
-        this.raft.recordRefusal(budget === this.batched ? cost : 1);
-        reject(overloaded);
-      };
-      const { queueMs, timeoutMs } = context.deadline;
-      // A write can take twice as long as the one before, because it may have to wait for a sync that has just begun.
-      const waitMs = Math.max(0, Math.min(queueMs / 2, timeoutMs - 2 * budget.writeMs));
-      if (budget.waiting.size >= this.settings.proposalsPendingMax || budget.expectedWaitMs(cost) > waitMs) {
-        // Clients that retry at once could otherwise keep this turn of the event loop from ending.
-        setImmediate(refuse);
-        return;
-      }
       const giveUp = (): void => {
         const hasShare = !budget.waiting.delete(waiting);
         if (hasShare) {
           this.scheduler.cancel('parse', start);
           budget.release(cost);
         }
-        refuse();
+        reject(this.refusal(budget, cost));
       };
-      const timer = setTimeout(giveUp, waitMs);
+      const timer = setTimeout(giveUp, waitMsMax(context, budget));
       const start = (): void => {
         clearTimeout(timer);
         if (context.isGone()) {
@@ -135,6 +159,11 @@ export class Admission {
       budget.waiting.add(waiting);
     });
   }
+}
+
+/** A write can take twice as long as the one before, because it may have to wait for a sync that has just begun. */
+function waitMsMax({ deadline }: WaitingContext, { writeMs }: WriteBudget): number {
+  return Math.max(0, Math.min(deadline.queueMs / 2, deadline.timeoutMs - 2 * writeMs));
 }
 
 /** Estimates the keys of a JSON text by its colons. Once those alone would use up the bulk budget, it extrapolates. */

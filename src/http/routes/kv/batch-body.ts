@@ -25,6 +25,9 @@ const operationMembers = {
 
 const kindOf = oneOf(['get', 'put', 'increment', 'delete']);
 
+/** No JSON string can contain this, because its quotation marks are escaped. */
+const writeMember = /"op"\s*:\s*"(?:put|increment|delete)"/g;
+
 /** One element more than there may be is enough to refuse a batch. */
 const outline = {
   depthMax: valueDepthMax,
@@ -70,6 +73,11 @@ export function batchOf(
     }
   }
   return { ...wanted, count: parts.length, skippedWrites: unwanted.writes };
+}
+
+/** Counts the writes of a batch without parsing it. It misses those whose `op` is spelled with escapes. */
+export function countWrites(body: Uint8Array): number {
+  return Buffer.from(body.buffer, body.byteOffset, body.length).toString('latin1').match(writeMember)?.length ?? 0;
 }
 
 function noOperations(): Operations {

@@ -21,7 +21,7 @@ import type { HttpResponse, ApiRequest } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { freshnessOf } from '../shared/read-options.js';
-import { batchOf } from './batch-body.js';
+import { batchOf, countWrites } from './batch-body.js';
 import type { Batch } from './batch-body.js';
 import { BatchResults } from './batch-results.js';
 import { ApiRunBatch } from './batch.api-docs.js';
@@ -47,6 +47,14 @@ export class BatchController {
   @RoutePolicy({ access: 'token' })
   runBatch(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request, 'give each write its own ifRevision');
+    return this.admission.screenBatch(
+      request,
+      () => countWrites(request.body),
+      () => this.parseAndRun(request),
+    );
+  }
+
+  private parseAndRun(request: ApiRequest): Promise<HttpResponse> {
     return this.admission.admitBody(request, 'batch', (release) => {
       const batch = batchOf(request, this.settings.valueBytesMax);
       const freshness = freshnessOf(request.query);

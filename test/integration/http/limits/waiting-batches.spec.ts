@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { Deferred } from '../../../../src/lib/deferred.js';
+import { Admission } from '../../../../src/services/gateway/admission.js';
 import { until } from '../../../support/eventually.js';
 import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
@@ -34,4 +36,25 @@ test('large batches that wait for a future revision leave room for bulk writes a
   await until(() => waits.mock.calls.length === 3, 'the room is free again');
   await ask('PUT', '/key/small', 2);
   expect(await next).toMatchObject({ status: 200 });
+});
+
+test('while no further batch may wait, one with writes is refused unparsed, and one of reads is served', async () => {
+  const batch = (operations: unknown) => ask('POST', '/batch', { operations });
+  const puts = ['a', 'b'].map((key) => ({ op: 'put', key, value: 1 }));
+  const stored = new Deferred<void>();
+  const propose = http.raft.propose.bind(http.raft);
+  jest.spyOn(http.raft, 'propose').mockImplementation((...args) => stored.promise.then(() => propose(...args)));
+  const admissions = jest.spyOn(http.app.get(Admission), 'admitBatch');
+  const earlier = [batch(puts), batch(puts), batch(puts)];
+  await until(() => admissions.mock.calls.length === 3, 'one batch runs and two wait');
+
+  for (const op of ['put', 'increment', 'delete']) {
+    expect(await batch({ op, because: 'no list' })).toMatchObject({ status: 503, body: { code: 'OVERLOADED' } });
+  }
+  expect(http.raft.refusals).toBe(3);
+  expect(await batch([{ op: 'get', key: '"op":"put"' }])).toMatchObject({ status: 200 });
+
+  stored.resolve();
+  expect(await Promise.all(earlier)).toMatchObject([{ status: 200 }, { status: 200 }, { status: 200 }]);
+  expect(await batch({ op: 'put', because: 'no list' })).toMatchObject({ status: 400 });
 });
