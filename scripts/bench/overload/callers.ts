@@ -7,8 +7,8 @@ import type { BenchRequest } from '../load/requests.js';
 export const writeKinds = ['puts', 'batches', 'transactions'] as const;
 export type WriteKind = (typeof writeKinds)[number];
 
-/** `refused`: it certainly changed nothing. */
-export type Outcome = 'completed' | 'refused' | 'unknown';
+/** `refused`: it certainly changed nothing. `unsent`: all connections were in use. */
+export type Outcome = 'completed' | 'refused' | 'unknown' | 'unsent';
 
 /** A program that writes. */
 export interface Caller {
@@ -22,6 +22,9 @@ export interface Caller {
 
 const KEYS = 100_000;
 const REST_BATCH_SIZE = 50;
+
+/** Fewer than a node accepts by default. Without a bound, this process would spend its time and its files on connecting. */
+const REST_CONNECTIONS_MAX = 3000;
 
 let keyCount = 0;
 
@@ -60,6 +63,10 @@ export function restCaller(kind: WriteKind, url: URL, query: string): Caller {
     concurrency: kind === 'batches' ? 16 : 384,
     call: () =>
       new Promise((resolve) => {
+        if (idle.length === 0 && all.length === REST_CONNECTIONS_MAX) {
+          resolve('unsent');
+          return;
+        }
         const client = idle.pop() ?? (all[all.length] = new Client(url));
         client.send(Buffer.from(rawRequest(url.host, requestOf(kind, callSize, query))), ({ status }) => {
           idle.push(client);

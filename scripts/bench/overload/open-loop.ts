@@ -127,6 +127,9 @@ async function offer(
   const call = async (): Promise<void> => {
     const calledMs = performance.now();
     const outcome = await caller.call();
+    if (outcome === 'unsent') {
+      return;
+    }
     const nowMs = performance.now();
     counts.offered += 1;
     if (outcome !== 'completed') {
