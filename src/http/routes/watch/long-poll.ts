@@ -107,8 +107,8 @@ class ChunkedBody implements EventSink {
     options: LongPollOptions,
     private readonly response: ServerResponse,
   ) {
-    response.write('{"events":[');
     this.sink = new StreamSink(response);
+    this.sink.send('{"events":[');
     this.sink.follow(hub, options, this);
   }
 

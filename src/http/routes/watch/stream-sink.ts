@@ -104,7 +104,7 @@ export class StreamSink implements EventSink {
       // Node would frame the same chunk again for each reader, which costs more than the rest of this.
       socket.write(chunkOf(bytes));
     } else {
-      response.write(bytes);
+      writeThrough(response, bytes);
     }
     this.settle();
     if (socket !== null && socket.writableLength > unreadBytesMax) {
@@ -122,7 +122,7 @@ export class StreamSink implements EventSink {
   sendHeartbeat(): void {
     const { response } = this;
     if (!response.writableEnded && response.writableLength === 0) {
-      response.write('\n');
+      writeThrough(response, '\n');
     }
   }
 
@@ -147,6 +147,16 @@ export class StreamSink implements EventSink {
     }
     this.held = null;
   }
+}
+
+/**
+ * Passes a chunk to the socket at once. Node would keep it in the response until the next tick, where a direct write
+ * overtakes it and the socket's counters miss it.
+ */
+function writeThrough(response: ServerResponse, bytes: Uint8Array | string): void {
+  response.cork();
+  response.write(bytes);
+  response.uncork();
 }
 
 function chunkOf(bytes: Uint8Array): Uint8Array {
