@@ -30,6 +30,15 @@ export function encodeText(text: string): Uint8Array {
 }
 
 /**
+ * Writes the UTF-8 bytes of `text` where there is room for them.
+ *
+ * `encodeInto` is no substitute: it can leave out the last character even though that fits (nodejs/node#65994).
+ */
+export function putText(bytes: Uint8Array, offset: number, text: string): void {
+  bytes.set(encodeText(text), offset);
+}
+
+/**
  * The text of UTF-8 bytes, a leading U+FEFF kept.
  *
  * @throws MalformedBytesError if they are not UTF-8.

@@ -2,9 +2,9 @@ import {
   decodeTextAt,
   MalformedBytesError,
   putAscii,
+  putText,
   readU53,
   textBytes,
-  textEncoder,
   writeU53,
 } from '../../../lib/bytes.js';
 import { validateKey } from '../../../lib/keys.js';
@@ -105,7 +105,7 @@ export function writeChange(
   if (typeof record === 'string') {
     view.setUint32(recordStart, textBytes(record));
     if (!putAscii(bytes, recordStart + lengthBytes, record)) {
-      textEncoder.encodeInto(record, bytes.subarray(recordStart + lengthBytes));
+      putText(bytes, recordStart + lengthBytes, record);
     }
   } else {
     bytes.set(record, recordStart);

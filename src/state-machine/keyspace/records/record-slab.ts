@@ -1,4 +1,4 @@
-import { decodeTextAt, readU53, putAscii, textEncoder, writeU53 } from '../../../lib/bytes.js';
+import { decodeTextAt, readU53, putAscii, putText, writeU53 } from '../../../lib/bytes.js';
 import type { StoredValue } from '../../commands/results.js';
 import { keyCost } from './key-cost.js';
 import { toOrderedForm } from './key-order.js';
@@ -222,7 +222,7 @@ export class RecordSlab {
 
   private writeKey(start: number, key: string, keyBytes: number): void {
     if (keyBytes > key.length) {
-      textEncoder.encodeInto(key, this.bytes.subarray(start, start + keyBytes));
+      putText(this.bytes, start, key);
     } else {
       putAscii(this.bytes, start, key);
     }
