@@ -23,6 +23,13 @@ abstract class OutermostModule implements OnModuleDestroy, OnApplicationShutdown
     for (const module of modules.values()) {
       if (module.metatype === this.constructor) {
         module.distance = distance;
+        // Recent versions of Nest 12 sort by this first.
+        Object.defineProperty(module, 'hooksPriority', {
+          get: () => distance,
+          set: () => {
+            // Nest assigns one to each module that a global one injects from.
+          },
+        });
       }
     }
   }
