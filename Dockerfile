@@ -1,7 +1,7 @@
 # Node.js with raftd and raftctl on the PATH. Nothing in the last stage runs a shell.
 
 # The program is the same on every platform: it is compiled on that of the builder.
-FROM --platform=$BUILDPLATFORM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe AS program
+FROM --platform=$BUILDPLATFORM node:26.13.0-trixie-slim@sha256:e4db4c914bf8ad241bd24804fc25d272d89bad97e68cdc8a1414862790a02c39 AS program
 WORKDIR /build
 COPY package.json package-lock.json ./
 COPY packages/cli/package.json ./packages/cli/
@@ -23,7 +23,7 @@ RUN npm run build \
  && ln -s /opt/raftdb/raftctl/dist/raftctl.js /links/raftctl
 
 # On the target platform, whose prebuilt addon of SQLite goes into the image.
-FROM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe AS dependencies
+FROM node:26.13.0-trixie-slim@sha256:e4db4c914bf8ad241bd24804fc25d272d89bad97e68cdc8a1414862790a02c39 AS dependencies
 WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
@@ -33,7 +33,7 @@ RUN node scripts/copy-unbundled.mjs /runtime \
  && node -e "new (require('/runtime/node_modules/better-sqlite3'))(':memory:')" \
  && install -d -o 65532 -g 65532 -m 0700 /data
 
-FROM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe
+FROM node:26.13.0-trixie-slim@sha256:e4db4c914bf8ad241bd24804fc25d272d89bad97e68cdc8a1414862790a02c39
 ARG VERSION=0.0.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="raftdb" \

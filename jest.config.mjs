@@ -3,19 +3,12 @@ import { bundledNest } from './test/support/jest/bundle-nest.mjs';
 
 const { $schema: _schema, ...swc } = JSON.parse(readFileSync(new URL('./.swcrc', import.meta.url), 'utf8'));
 
-// CommonJS packages require() these ES modules. Node >= 20.19 can do that by itself; under Jest they are compiled.
-const requiredByCommonJs = ['content-disposition', 'cookie'].join('|');
-
 const common = {
   testEnvironment: '<rootDir>/test/support/jest/environment.mjs',
   roots: ['<rootDir>/src', '<rootDir>/test', '<rootDir>/packages', '<rootDir>/examples'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
-  transform: {
-    '^.+\\.ts$': ['@swc/jest', { ...swc, swcrc: false }],
-    [`/node_modules/(${requiredByCommonJs})/.+\\.js$`]: ['@swc/jest', { swcrc: false, jsc: { target: 'es2022' } }],
-  },
-  transformIgnorePatterns: [`/node_modules/(?!(${requiredByCommonJs})/)`],
+  transform: { '^.+\\.ts$': ['@swc/jest', { ...swc, swcrc: false }] },
 };
 
 const withBundledNest = {

@@ -13,9 +13,8 @@ import { dirname, join, resolve } from 'node:path';
 
 const require = createRequire(import.meta.url);
 const driver = dirname(require.resolve('better-sqlite3/package.json'));
-const compiled = join(driver, 'compiled', `${process.platform}-${process.arch}-abi${process.versions.modules}.node`);
+const compiled = join(driver, 'compiled', `${process.platform}-${process.arch}.node`);
 const prebuilt = require(join(driver, 'lib', 'binding.js')).getPrebuildPath();
-const hasNodeApi10 = Number(process.versions.napi) >= 10;
 
 // Wherever npm finds a binding.gyp, it may run node-gyp, which fails without Python and make even if the addon is prebuilt. Our package
 // bundles the driver as it is after this move.
@@ -27,7 +26,7 @@ if (existsSync(join(driver, 'binding.gyp'))) {
 if (!loads(compiled)) {
   // A node would prefer it to the prebuilt addon.
   rmSync(compiled, { force: true });
-  if (!hasNodeApi10 || !loads(prebuilt)) {
+  if (!loads(prebuilt)) {
     // The driver's build fails in a path with a space or a bracket.
     const folder = mkdtempSync(join(tmpdir(), 'raftdb-sqlite-'));
     try {
@@ -50,7 +49,7 @@ function loads(addon) {
 
 /** @param {string} folder */
 async function compileIn(folder) {
-  console.error(`Compiling SQLite, which has no prebuilt addon for Node.js ${process.versions.node} on this system.`);
+  console.error('Compiling SQLite, which has no prebuilt addon for this system.');
   const addonApi = dirname(require.resolve('node-addon-api', { paths: [driver] }));
   await cp(driver, folder, { recursive: true });
   await cp(gypFile, join(folder, 'binding.gyp'));
@@ -73,7 +72,7 @@ async function compileIn(folder) {
   } else {
     console.error(`${stdout}${stderr}
 SQLite could not be compiled, so a node can store its data only in Postgres. Install a C++ compiler, make and Python 3, and
-run "npm run build:sqlite" in ${process.cwd()}${hasNodeApi10 ? '' : ', or use Node.js 22.14 or later'}.`);
+run "npm run build:sqlite" in ${process.cwd()}.`);
     process.exitCode = 1;
   }
 }
@@ -82,9 +81,7 @@ run "npm run build:sqlite" in ${process.cwd()}${hasNodeApi10 ? '' : ', or use No
 function compilerSettings() {
   const unused = ['FTS3', 'FTS4', 'FTS5', 'GEOPOLY', 'RTREE'].map((extension) => `SQLITE_ENABLE_${extension}`);
   return {
-    // Before Node-API 10, the features that the driver needs of it are experimental.
-    'defines!': hasNodeApi10 ? unused : [...unused, 'NAPI_VERSION=10'],
-    defines: hasNodeApi10 ? [] : ['NAPI_EXPERIMENTAL'],
+    'defines!': unused,
     // -O1 is the lowest level that does not slow down writes (`bench -- cost`). The analysis for -Wall would take longer than the rest.
     'cflags!': ['-O3', '-Wall', '-Wextra'],
     cflags: ['-O1'],

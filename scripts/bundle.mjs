@@ -75,9 +75,9 @@ const { outputFiles, metafile } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20.19',
-  // `debug` works without supports-color, which only development tools install.
-  external: [...unbundled, 'supports-color'],
+  target: 'node26',
+  // Only development tools install these two. `debug` works without the first, and Nest's TCP transport without the second.
+  external: [...unbundled, 'supports-color', '@grpc/grpc-js'],
   plugins: [leaveOptional, rewrite],
   keepNames: true,
   write: false,

@@ -1,5 +1,4 @@
-# What a change must pass: the gate on the oldest Node.js that is supported, on that of the image and on the newest LTS; a cluster of
-# three and the installed package on each system and each line of Node.js.
+# What a change must pass: the gate, and a cluster of three and the installed package on each system.
 name: ci
 
 on:
@@ -18,23 +17,19 @@ jobs:
   verify:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['20.19', '24', '26']
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: ${{ matrix.node }}
+          node-version: '26'
       - name: Install the packages and the programs that tests use, then run the gate
         run: .ci/run
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: ${{ !cancelled() }}
         with:
-          name: test-results-${{ matrix.node }}
+          name: test-results
           path: test-results
 
   systems:
@@ -44,12 +39,6 @@ jobs:
       fail-fast: false
       matrix:
         system: [ubuntu-24.04, macos-15, windows-2025]
-        node: ['20.19', '22', '24', '26']
-        # Node.js 20 has to compile SQLite, and its node-gyp knows no Visual Studio after 2022.
-        exclude:
-          - { system: windows-2025, node: '20.19' }
-        include:
-          - { system: windows-2022, node: '20.19' }
     defaults:
       run:
         shell: bash
@@ -59,7 +48,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: ${{ matrix.node }}
+          node-version: '26'
       - run: npm ci
       - name: Start three nodes, write, kill one, start it again, restore a backup
         run: npm run try

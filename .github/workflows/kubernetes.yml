@@ -28,7 +28,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: '24'
+          node-version: '26'
       - run: npm ci --ignore-scripts
       - run: .ci/install-programs "$RUNNER_TEMP/programs" >> "$GITHUB_ENV"
       - name: Build the images of this commit and of the previous release

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: '24'
+          node-version: '26'
       - name: The tag names the version of the package
         run: test "v$(node --print 'require("./package.json").version')" = "$GITHUB_REF_NAME"
       - run: npm ci
@@ -146,7 +146,7 @@ jobs:
           - { arch: arm64, machine: ubuntu-24.04-arm }
     runs-on: ${{ matrix.machine }}
     # Debian 12, the oldest that is supported, so that the archive is tried there.
-    container: node:24.21.0-bookworm
+    container: node:26.13.0-bookworm
     timeout-minutes: 30
     permissions:
       contents: read
@@ -197,11 +197,11 @@ jobs:
     steps:
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: '24'
+          node-version: '26'
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: package
-      # Trusted publishing needs npm 11.5.1, which Node.js 24 has.
+      # Trusted publishing needs npm 11.5.1, which Node.js 26 has.
       - name: Publish the packages, but for those that an earlier attempt has published
         run: |
           version="${GITHUB_REF_NAME#v}"

@@ -8,7 +8,7 @@ import { bundledPackages, licencesOf } from '../../scripts/bundled-packages.mjs'
 const here = dirname(fileURLToPath(import.meta.url));
 const dist = join(here, 'dist');
 await rm(dist, { recursive: true, force: true });
-const common = { outdir: dist, bundle: true, platform: 'node', format: 'esm', target: 'node20.19', minify: true };
+const common = { outdir: dist, bundle: true, platform: 'node', format: 'esm', target: 'node26', minify: true };
 // Built apart: shared chunks would be more files to load at every start of raftctl.
 await build({ ...common, entryPoints: [join(here, 'src/job/watchdog-main.ts')] });
 const { metafile } = await build({

@@ -1,5 +1,4 @@
 import { assert } from './assert.js';
-import { parseUrl } from './url.js';
 
 /** An address on which a server listens, or which is dialled. */
 export interface Address {
@@ -78,5 +77,5 @@ function hostName(text: string): string | null {
 /** An IPv6 address, with its zone if it has one. The URL parser removes line ends, so others are refused first. */
 function ipv6(text: string): string | null {
   const [, address] = /^([\dA-Fa-f:.]+)(?:%[A-Za-z0-9._-]{1,64})?$/.exec(text) ?? [];
-  return address === undefined || parseUrl(`http://[${address}]`) === null ? null : text;
+  return address === undefined || URL.parse(`http://[${address}]`) === null ? null : text;
 }

@@ -2,15 +2,10 @@ import type { ConsoleLogger } from '@nestjs/common';
 import { nameResolver } from '../dns/name-resolver.js';
 import { FileQueue } from '../files/file-queue.js';
 
-/** Node.js has it from 22.15 on. */
-interface Replaceable {
-  readonly execve?: (file: string, args: string[], env: NodeJS.ProcessEnv) => never;
-}
-
 /** Ends the process even if a file or a DNS lookup hangs. `process.exit` alone waits for every thread that is in a system call. */
 export function exitProcess(code: number, logger: ConsoleLogger): void {
-  // A lookup times out in the end, so it is not worth losing the exit code.
-  const names = (process as Replaceable).execve === undefined ? [] : nameResolver.stalledNames();
+  // Windows has no `execve`. A lookup times out in the end, so it is not worth losing the exit code.
+  const names = process.execve === undefined ? [] : nameResolver.stalledNames();
   const blockers = [...FileQueue.blockedPaths, ...names.map((name) => `the lookup of ${name}`)];
   if (blockers.length > 0) {
     logger.warn(`the process ends without waiting for ${blockers.join(', ')}`, 'Node');
@@ -26,7 +21,7 @@ export function exitProcess(code: number, logger: ConsoleLogger): void {
 function abandonThreads(code: number): void {
   const { execPath, env, pid } = process;
   try {
-    (process as Replaceable).execve?.(execPath, [execPath, '-e', `process.exit(${code})`], {
+    process.execve?.(execPath, [execPath, '-e', `process.exit(${code})`], {
       ...env,
       NODE_OPTIONS: '',
     });

@@ -27,13 +27,6 @@ export const HEAP_FLAGS = [
    * ten times as long.
    */
   '--no-allocation-site-pretenuring',
-
-  /**
-   * The young generation is also collected while V8 marks the whole heap.
-   *
-   * On Node.js 24 it grows instead, by over 100 MiB during one large write, and the process keeps that memory. V8 14 has no such flag.
-   */
-  ...(Number.parseInt(process.versions.v8, 10) < 14 ? ['--no-separate-gc-phases'] : []),
 ];
 
 /** To be called after the program is loaded: with other flags, V8 compiles again what Node has in its code cache. */

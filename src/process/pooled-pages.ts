@@ -21,11 +21,10 @@ const mainHeap: Heap = {
 };
 
 /**
- * From Node.js 24 on, the pages of a heap that has shrunk stay resident, where records cannot use them. Only V8's memory reducer, which
+ * The pages of a heap that has shrunk stay resident, where records cannot use them. Only V8's memory reducer, which
  * nodes run without, or a collection of last resort releases them.
  */
 export class PooledPages {
-  static readonly exist: boolean = Number.parseInt(process.versions.v8, 10) >= 13;
   private highestBytes = 0;
   private releasedMs = -Infinity;
 

@@ -1,18 +1,13 @@
 import { globalAgent } from 'node:https';
-
-/** Node.js 20 has no such option. */
-interface ProxyOptions {
-  readonly proxyEnv?: NodeJS.ProcessEnv;
-  readonly timeout?: number;
-}
+import type { AgentOptions } from 'node:https';
 
 /**
  * Lets an HTTPS agent use the proxy that `NODE_USE_ENV_PROXY` or `--use-env-proxy` enables. Node gives that only to its global agent.
  *
  * @param tunnelMsMax - How long the proxy may take to open a tunnel. Until then, a request can be neither aborted nor timed out.
  */
-export function proxyOptions(tunnelMsMax: number): ProxyOptions {
-  const { proxyEnv } = globalAgent.options as ProxyOptions;
+export function proxyOptions(tunnelMsMax: number): Pick<AgentOptions, 'proxyEnv' | 'timeout'> {
+  const { proxyEnv } = globalAgent.options;
   return proxyEnv === undefined ? {} : { proxyEnv, timeout: tunnelMsMax };
 }
 

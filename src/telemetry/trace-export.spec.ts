@@ -47,3 +47,23 @@ it.each([
 ])('%s=%s is refused by its name', (name, text) => {
   expect(() => read({ [name]: text })).toThrow(new RegExp(`^${name} (?!.*password)`));
 });
+
+it.each([
+  [undefined, '0.5', 1, true],
+  ['always_on', undefined, 1, false],
+  ['always_off', 'ignored', 0, false],
+  ['parentbased_always_off', undefined, 0, true],
+  [' TraceIdRatio\r', ' 0.25 ', 0.25, false],
+  ['parentbased_traceidratio', '0', 0, true],
+  ['parentbased_traceidratio', '', 1, true],
+])('the sampler %j with %j has the ratio %d', (sampler, argument, ratio, followsParent) => {
+  const env = { OTEL_TRACES_SAMPLER: sampler, OTEL_TRACES_SAMPLER_ARG: argument };
+  expect(read(env)?.sampling).toEqual({ ratio, followsParent });
+});
+
+it.each([
+  ['jaeger_remote', '1', 'OTEL_TRACES_SAMPLER is'],
+  ...['10', '-1', '0,1', '10%'].map((argument) => ['traceidratio', argument, 'OTEL_TRACES_SAMPLER_ARG is']),
+])('the sampler %s with %s is refused', (sampler, argument, message) => {
+  expect(() => read({ OTEL_TRACES_SAMPLER: sampler, OTEL_TRACES_SAMPLER_ARG: argument })).toThrow(message);
+});

@@ -1,13 +1,20 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { quote, SettingsError } from '../config/values/messages.js';
-import { parseUrl } from '../lib/url.js';
 
-/** Where and how spans are exported. The SDK reads all other `OTEL_*` variables itself. */
+/** Where and how spans are exported. The other `OTEL_*` variables are read in traces/ or by the SDK. */
 export interface TraceExport {
   readonly url: URL;
   readonly protocol: 'http/protobuf' | 'http/json';
   /** Whether the `traceparent` of a request is continued. */
   readonly continuesTraces: boolean;
+  readonly sampling: Sampling;
+}
+
+export interface Sampling {
+  /** The part of the traces that is sampled, from 0 to 1. */
+  readonly ratio: number;
+  /** Whether the sampling flag of a `traceparent` overrides the ratio. */
+  readonly followsParent: boolean;
 }
 
 /**
@@ -32,6 +39,7 @@ export function readTraceExport(env: NodeJS.ProcessEnv): TraceExport | null {
     protocol: protocolOf(otlpVariable(env, 'PROTOCOL')),
     url: urlOf(endpoint),
     continuesTraces: !wordsOf(env.OTEL_PROPAGATORS, 'tracecontext').includes('none'),
+    sampling: samplingOf(env),
   };
 }
 
@@ -89,7 +97,7 @@ function protocolOf(variable: Variable | undefined): TraceExport['protocol'] {
 }
 
 function urlOf({ name, text }: Variable): URL {
-  const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
+  const url = /^https?:\/\//i.test(text) ? URL.parse(text) : null;
   if (url === null) {
     // The text may contain a password.
     throw new SettingsError(`${name} is not an HTTP URL; write it like http://collector:4318`);
@@ -98,4 +106,24 @@ function urlOf({ name, text }: Variable): URL {
     url.pathname = url.pathname.replace(/\/?$/, '/v1/traces');
   }
   return url;
+}
+
+function samplingOf(env: NodeJS.ProcessEnv): Sampling {
+  const name = wordsOf(env.OTEL_TRACES_SAMPLER, 'parentbased_always_on').join();
+  const root = name.replace(/^parentbased_/, '');
+  const followsParent = root !== name;
+  if (root === 'always_on' || root === 'always_off') {
+    return { ratio: root === 'always_on' ? 1 : 0, followsParent };
+  }
+  if (root !== 'traceidratio') {
+    throw new SettingsError(
+      `OTEL_TRACES_SAMPLER is ${quote(name)}; use always_on, always_off or traceidratio, with or without parentbased_ before it`,
+    );
+  }
+  const text = wordsOf(env.OTEL_TRACES_SAMPLER_ARG, '1').join();
+  const ratio = Number(text);
+  if (!(ratio >= 0 && ratio <= 1)) {
+    throw new SettingsError(`OTEL_TRACES_SAMPLER_ARG is ${quote(text)}; use a number from 0 to 1, such as 0.25`);
+  }
+  return { ratio, followsParent };
 }

@@ -8,8 +8,7 @@ export interface TimedAbort {
 /**
  * A signal that aborts after `ms`, or with any of the others.
  *
- * `AbortSignal.any` with `AbortSignal.timeout` is no substitute: Node 20 can collect the timeout as garbage, and then the
- * combined signal never aborts.
+ * `AbortSignal.timeout` is no substitute: its timer cannot be cleared, and ignores a virtual clock.
  */
 export function abortAfter(ms: number, others: readonly AbortSignal[]): TimedAbort {
   const controller = new AbortController();

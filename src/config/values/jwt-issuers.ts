@@ -1,4 +1,3 @@
-import { parseUrl } from '../../lib/url.js';
 import { nearest } from './nearest.js';
 
 /** An issuer whose JWTs are credentials. */
@@ -58,7 +57,7 @@ export function faultOfIssuers(text: string): string | null {
 
 /** Whether nobody on the network can change what comes from this URL. */
 export function isTrustworthy(url: string): boolean {
-  const { protocol, hostname } = parseUrl(url) ?? { protocol: '', hostname: '' };
+  const { protocol, hostname } = URL.parse(url) ?? { protocol: '', hostname: '' };
   return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));
 }
 

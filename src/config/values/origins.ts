@@ -1,5 +1,3 @@
-import { parseUrl } from '../../lib/url.js';
-
 /** Allows the pages of all sites. */
 export const EVERY_SITE = '*';
 
@@ -64,5 +62,5 @@ function originOf(text: string): string | null {
   if (!/^https?:\/\/[^*]+$/i.test(text)) {
     return null;
   }
-  return parseUrl(text)?.origin ?? null;
+  return URL.parse(text)?.origin ?? null;
 }

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { parseUrl } from '../../lib/url.js';
 import { quote, quoteUnlessPlain } from './messages.js';
 import type { SettingsNote } from './messages.js';
 import { nearest } from './nearest.js';
@@ -80,7 +79,7 @@ export function faultOfPostgresUrl(text: string): string | null {
   if (hostsOf(trimmed).includes(',')) {
     return 'it names several hosts: name one';
   }
-  const url = parseUrl(withPlaceholderHost(trimmed));
+  const url = URL.parse(withPlaceholderHost(trimmed));
   if (url === null) {
     return `it is not a URL: ${encoded}`;
   }

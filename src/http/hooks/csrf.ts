@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { parseUrl } from '../../lib/url.js';
 import { Problem } from '../../services/context/problem.js';
 import { isWrite } from '../requests/api-request.js';
 
@@ -43,7 +42,7 @@ export function isCrossOrigin(request: RequestHead): boolean {
   if (origin === undefined) {
     return false;
   }
-  const url = parseUrl(origin);
+  const url = URL.parse(origin);
   // Sandboxed frames and files send `null`.
   if (url === null) {
     return true;
@@ -54,7 +53,7 @@ export function isCrossOrigin(request: RequestHead): boolean {
 /** The scheme is not compared, because a proxy may terminate TLS. */
 function isSentTo(origin: URL, headers: IncomingHttpHeaders): boolean {
   return [headers.host, forwardedHost(headers)].some(
-    (host = '') => parseUrl(`${origin.protocol}//${host}`)?.host === origin.host,
+    (host = '') => URL.parse(`${origin.protocol}//${host}`)?.host === origin.host,
   );
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeText, encodeText } from '../bytes.js';
 import { scanMembers, scanValue } from './json-scanner.js';
 
@@ -245,8 +245,8 @@ describe('against JSON.parse', () => {
   // Damage can separate the halves of a surrogate pair, which UTF-8 cannot encode: they become U+FFFD here.
   const texts = fc.oneof(whole, damaged, broken).map((text) => decodeText(encodeText(text)));
 
-  test('both take and refuse the same texts, and mean the same values', () => {
-    fc.assert(
+  test('both take and refuse the same texts, and mean the same values', async () => {
+    await fc.assert(
       fc.property(texts, (text) => {
         const scanned = scanValue(bytesOf(text), options);
         const expected = parse(text);
@@ -260,8 +260,8 @@ describe('against JSON.parse', () => {
     );
   });
 
-  test('the members are those of the object', () => {
-    fc.assert(
+  test('the members are those of the object', async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(fc.string({ unit: 'binary' }), fc.jsonValue()),
         fc.constantFrom('', '\t'),
@@ -277,12 +277,12 @@ describe('against JSON.parse', () => {
     );
   });
 
-  test('bytes are taken exactly where a strict decoder and JSON.parse take them', () => {
+  test('bytes are taken exactly where a strict decoder and JSON.parse take them', async () => {
     const byte = fc.oneof(
       fc.nat({ max: 255 }),
       fc.constantFrom(0x22, 0xc3, 0xa9, 0xe2, 0x82, 0xac, 0xed, 0xf0, 0x9f, 0x98, 0x80),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { maxLength: 6 }), (inside) => {
         const body = raw(...inside);
         expect(scanValue(body, options).kind).toBe(parse(decode(body)) === null ? 'notJson' : 'value');

@@ -42,12 +42,12 @@ export class MemoryGuard implements OnApplicationBootstrap, OnApplicationShutdow
 
   /** Starts before the data are loaded. It follows the samples of the event loop, since a timer this fast would keep an idle node awake. */
   onApplicationBootstrap(): void {
-    const pages = PooledPages.exist ? new PooledPages(this.settings.memoryBytes * pooledPart) : null;
+    const pages = new PooledPages(this.settings.memoryBytes * pooledPart);
     this.eventLoop.onSample = (nowMs, isBusy) => {
       if (nowMs - this.checkedMs >= (isBusy ? intervalsMs.busy : intervalsMs.idle)) {
         this.checkedMs = nowMs;
         this.check();
-        pages?.maybeRelease(nowMs);
+        pages.maybeRelease(nowMs);
       }
     };
   }

@@ -1,6 +1,5 @@
 import { unescape } from 'node:querystring';
 import { decodePointerSegment } from '../../api/json-pointer.js';
-import { parseUrl } from '../../lib/url.js';
 
 export type Keywords = Record<string, unknown>;
 
@@ -103,5 +102,5 @@ function resolved(reference: string, base: string): string {
   if (address === '') {
     return base;
   }
-  return base.length <= uriLengthMax ? (parseUrl(address, base)?.href ?? address) : address;
+  return base.length <= uriLengthMax ? (URL.parse(address, base)?.href ?? address) : address;
 }

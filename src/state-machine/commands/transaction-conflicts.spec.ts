@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { conflictOf } from './transaction-conflicts.js';
 import type { Operation, Transaction } from './transactions.js';
 
@@ -40,8 +40,8 @@ function writes(operation: Operation, key: string | null): boolean {
   );
 }
 
-test('the conflict is the one that trying every pair of every run finds first', () => {
-  const sample = fc.sample(transactions(3), { seed: 1, numRuns: 2000 });
+test('the conflict is the one that trying every pair of every run finds first', async () => {
+  const sample = await fc.sample(transactions(3), { seed: 1, numRuns: 2000 });
   const expected = sample.map((transaction) => {
     const late = runsOf(transaction).flatMap((run) =>
       run.filter((one, index) =>

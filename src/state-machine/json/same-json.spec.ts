@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeText } from '../../lib/bytes.js';
 import { JsonMatcher } from './same-json.js';
 
@@ -30,11 +30,11 @@ describe('two JSON texts are the same', () => {
     expect([same(left, right), same(right, left)]).toEqual([false, false]);
   });
 
-  test('if and only if they stand for the same value, for values that JSON.stringify writes in one way', () => {
+  test('if and only if they stand for the same value, for values that JSON.stringify writes in one way', async () => {
     const escaped = (value: unknown): string =>
       JSON.stringify(value, null, 2).replace(/[g-z]/g, (letter) => `\\u00${letter.charCodeAt(0).toString(16)}`);
     const plain = fc.jsonValue({ maxDepth: 3 }).filter((value) => !/null|true|false|\\/.test(JSON.stringify(value)));
-    fc.assert(
+    await fc.assert(
       fc.property(plain, plain, (left, right) => {
         expect(same(JSON.stringify(left), escaped(left))).toBe(true);
         expect(same(JSON.stringify(left), escaped(right))).toBe(JSON.stringify(left) === JSON.stringify(right));

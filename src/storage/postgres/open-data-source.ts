@@ -1,6 +1,5 @@
 import type { DataSource } from 'typeorm';
 import { nameResolver } from '../../dns/name-resolver.js';
-import { parseUrl } from '../../lib/url.js';
 import { nativeError } from '../errors/classify-error.js';
 
 /**
@@ -19,7 +18,7 @@ export async function openDataSource(dataSource: DataSource): Promise<DataSource
 
 /** The driver reports a hung lookup as a timeout of the connection. The error keeps the fields by which it is classified. */
 function withDnsProblem(error: unknown, { options }: DataSource): unknown {
-  const url = parseUrl(('url' in options ? options.url : undefined) ?? '');
+  const url = URL.parse(('url' in options ? options.url : undefined) ?? '');
   const problem = url && nameResolver.problemOf(url.searchParams.get('host') ?? url.hostname);
   return problem === null ? error : Object.assign(new Error(`${nativeError(error).message}; ${problem}`), error);
 }

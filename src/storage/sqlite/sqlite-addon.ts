@@ -7,8 +7,8 @@ import { StorageError } from '../errors/storage.errors.js';
 const load = createRequire(import.meta.url);
 
 /**
- * The path of the addon of better-sqlite3 for this Node.js. Every connection must pass it as `nativeBinding`: by itself, the driver
- * loads its prebuilt addon even before Node-API 10 (Node.js 22.14), which ends in a segmentation fault.
+ * The path of the addon of better-sqlite3. Every connection must pass it as `nativeBinding`, because the driver does not find one that
+ * raftdb has compiled.
  *
  * @throws StorageError UNUSABLE if there is no addon that loads.
  */
@@ -29,13 +29,10 @@ export function sqliteAddon(): string {
 }
 
 function findAddon(driver: string): string {
-  // scripts/build-sqlite.mjs writes this file. It may use experimental Node-API, so it serves only one major version of Node.js.
-  const compiled = join(driver, 'compiled', `${process.platform}-${process.arch}-abi${process.versions.modules}.node`);
+  // scripts/build-sqlite.mjs writes this file.
+  const compiled = join(driver, 'compiled', `${process.platform}-${process.arch}.node`);
   if (existsSync(compiled)) {
     return compiled;
-  }
-  if (Number(process.versions.napi) < 10) {
-    throw new Error(`the prebuilt module needs Node.js 22.14, 23.6 or later, and this is ${process.versions.node}`);
   }
   const prebuilt = (load(join(driver, 'lib', 'binding.js')) as { getPrebuildPath(): string | null }).getPrebuildPath();
   if (prebuilt === null) {

@@ -45,7 +45,7 @@ export function exportAgent({ protocol }: URL, env: NodeJS.ProcessEnv): HttpAgen
     addRequest(request, ...rest);
   };
   const createConnection = agent.createConnection.bind(agent);
-  // Node 20 has no listener while it returns a connection to the pool, which is when it reports a write that failed after an early response.
+  // Node has no listener while it returns a connection to the pool, which is when it reports a write that failed after an early response.
   agent.createConnection = (...options) => createConnection(...options)?.on('error', () => undefined);
   return agent;
 }

@@ -1,6 +1,6 @@
 import { ExportResultCode, getNumberFromEnv } from '@opentelemetry/core';
-import { BatchSpanProcessor } from '@opentelemetry/sdk-trace-base';
-import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { BatchSpanProcessor } from '@opentelemetry/sdk-trace';
+import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace';
 import { withoutCredentials } from '../../process/proxy-options.js';
 import { takeRejection } from './sdk-warnings.js';
 import type { Rejection } from './sdk-warnings.js';
@@ -45,7 +45,13 @@ export class ExportQueue implements SpanProcessor {
       1,
       getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? Math.min(512, this.queuedMax),
     );
-    this.batches = new BatchSpanProcessor(counting, { maxQueueSize: this.queuedMax, maxExportBatchSize });
+    this.batches = new BatchSpanProcessor({
+      exporter: counting,
+      maxQueueSize: this.queuedMax,
+      maxExportBatchSize,
+      scheduledDelayMillis: getNumberFromEnv('OTEL_BSP_SCHEDULE_DELAY'),
+      exportTimeoutMillis: getNumberFromEnv('OTEL_BSP_EXPORT_TIMEOUT'),
+    });
   }
 
   onStart(): void {

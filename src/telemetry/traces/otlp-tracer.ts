@@ -2,9 +2,15 @@ import { defaultTextMapGetter, ROOT_CONTEXT } from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-trace-otlp-proto';
-import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
+import {
+  defaultResource,
+  detectResources,
+  resourceAttributesEnvDetector,
+  resourceFromAttributes,
+  serviceNameEnvDetector,
+} from '@opentelemetry/resources';
 import type { Resource } from '@opentelemetry/resources';
-import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
+import { ParentBasedSampler, TraceIdRatioBasedSampler, TracerProvider } from '@opentelemetry/sdk-trace';
 import { programVersion } from '../../config/reading/program-version.js';
 import { oneLine } from '../../lib/one-line.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
@@ -22,24 +28,22 @@ const MESSAGE_CHARACTERS_MAX = 300;
 
 /** Traces with an SDK of the node's own. It has no context manager, which would slow down every promise of the process. */
 export function otlpTracer(
-  { url, protocol, continuesTraces }: TraceExport,
+  { url, protocol, continuesTraces, sampling }: TraceExport,
   { nodeId, metrics, logger }: { readonly nodeId: string; readonly metrics: Metrics; readonly logger: LineLogger },
 ): RequestTracer {
   const log = new ThrottledLogger(logger, performance);
   onSdkWarning((message) => {
     logger.warn(oneLine(message, MESSAGE_CHARACTERS_MAX));
   });
-  if (process.env.OTEL_TRACES_SAMPLER !== undefined) {
-    // The specification allows any case. The SDK would fall back to sampling everything.
-    process.env.OTEL_TRACES_SAMPLER = process.env.OTEL_TRACES_SAMPLER.trim().toLowerCase();
-  }
   const agent = exportAgent(url, process.env);
   const exporter = new (protocol === 'http/json' ? JsonExporter : ProtobufExporter)({
     url: url.href,
     httpAgentOptions: () => agent,
   });
-  const provider = new BasicTracerProvider({
+  const root = new TraceIdRatioBasedSampler(sampling.ratio);
+  const provider = new TracerProvider({
     resource: resourceOf(nodeId),
+    sampler: sampling.followsParent ? new ParentBasedSampler({ root }) : root,
     spanProcessors: [new ExportQueue(exporter, reportTo(metrics, log))],
   });
   // All variables are read. Further warnings can recur with each request.
@@ -63,7 +67,7 @@ function resourceOf(nodeId: string): Resource {
   const service = { 'service.name': 'raftdb', 'service.version': programVersion, 'service.instance.id': nodeId };
   return defaultResource()
     .merge(resourceFromAttributes(service))
-    .merge(detectResources({ detectors: [envDetector] }));
+    .merge(detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] }));
 }
 
 function reportTo({ traceSpans }: Metrics, log: ThrottledLogger): ExportListener {

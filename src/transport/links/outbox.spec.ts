@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { PeerMessage } from '../../ports/member-messages.js';
 import { estimateBytes } from '../wire/message-codec.js';
 import { Outbox } from './outbox.js';
@@ -29,8 +29,8 @@ function drain(box: Outbox, nowMs = 0): PeerMessage[] {
 }
 
 describe('Outbox', () => {
-  it('keeps the order of all messages', () => {
-    fc.assert(
+  it('keeps the order of all messages', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.boolean()), (kinds) => {
         const { box } = outbox({});
         const messages = kinds.map((isHeartbeat, number) => (isHeartbeat ? heartbeat(number) : vote(number)));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FrameAssembler, frameHeader } from './frame-assembler.js';
 
 function stream(payloads: readonly Uint8Array[]): Uint8Array {
@@ -13,12 +13,12 @@ function collect(assembler: FrameAssembler, chunk: Uint8Array): { frames: Uint8A
 }
 
 describe('FrameAssembler', () => {
-  it('gives back the payloads however the stream is cut', () => {
+  it('gives back the payloads however the stream is cut', async () => {
     const payload = fc.uint8Array({ maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(payload, { maxLength: 8 }),
-        fc.infiniteStream(fc.integer({ min: 1, max: 30 })),
+        fc.iterator(fc.integer({ min: 1, max: 30 }), { minLength: Infinity }),
         (all, cuts) => {
           const assembler = new FrameAssembler(40);
           const bytes = stream(all);
@@ -54,8 +54,8 @@ describe('FrameAssembler', () => {
     expect(assembler.isPartial).toBe(false);
   });
 
-  it('delivers no frame in which one bit was changed', () => {
-    fc.assert(
+  it('delivers no frame in which one bit was changed', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), fc.nat(), (payload, position) => {
         const bytes = stream([payload]);
         const bit = position % (bytes.length * 8);

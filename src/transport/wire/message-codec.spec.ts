@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { arbitraryMessage, arbitraryMessages } from '../../../test/support/transport/arbitrary-message.js';
 import { ByteWriter, encodeText, MalformedBytesError } from '../../lib/bytes.js';
 import { Configuration } from '../../raft/index.js';
@@ -39,8 +39,8 @@ function install(changes: Partial<InstallSnapshot['snapshot']>, chunk = 0): Inst
 }
 
 describe('message codec', () => {
-  it.each(Object.entries(arbitraryMessages))('reads back every %s', (_type, arbitrary) => {
-    fc.assert(
+  it.each(Object.entries(arbitraryMessages))('reads back every %s', async (_type, arbitrary) => {
+    await fc.assert(
       fc.property(arbitrary, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
       }),
@@ -58,8 +58,8 @@ describe('message codec', () => {
     expect(estimateBytes(message)).toBeLessThan(bytes + 1000);
   });
 
-  it('refuses every message that is cut short or has a byte too many', () => {
-    fc.assert(
+  it('refuses every message that is cut short or has a byte too many', async () => {
+    await fc.assert(
       fc.property(arbitraryMessage, (message) => {
         const bytes = encodeMessage(message);
         const lengths = [...bytes.keys()];
@@ -71,8 +71,8 @@ describe('message codec', () => {
   });
 
   // The crc of the frame refuses changed bytes; whatever passes it may still never do worse than throw this error.
-  it('reads changed bytes as a message of the same form or refuses them', () => {
-    fc.assert(
+  it('reads changed bytes as a message of the same form or refuses them', async () => {
+    await fc.assert(
       fc.property(arbitraryMessage, fc.nat(), fc.integer({ min: 1, max: 255 }), (message, position, mask) => {
         const bytes = encodeMessage(message);
         const changed = Uint8Array.from(bytes, (byte, at) => (at === position % bytes.length ? byte ^ mask : byte));
@@ -82,8 +82,8 @@ describe('message codec', () => {
     );
   });
 
-  it('reads random bytes as a message or refuses them', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), expectMessageOrRefusal), { seed: 1, numRuns: 2000 });
+  it('reads random bytes as a message or refuses them', async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), expectMessageOrRefusal), { seed: 1, numRuns: 2000 });
   });
 
   it.each<[string, PeerMessage]>([

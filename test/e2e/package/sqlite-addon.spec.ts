@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { shippedNode } from '../../support/cluster/shipped-node.js';
 import { patienceMs } from '../../support/eventually.js';
@@ -17,6 +18,8 @@ beforeEach(() => {
   for (const path of ['dist', 'package.json', 'scripts/build-sqlite.mjs', ...packages]) {
     cpSync(path, join(folder, path), { recursive: true });
   }
+  const addonApi = createRequire(import.meta.url).resolve('node-addon-api', { paths: ['node_modules/better-sqlite3'] });
+  cpSync(dirname(addonApi), join(folder, 'node_modules', 'node-addon-api'), { recursive: true });
 });
 
 afterEach(() => {
@@ -40,12 +43,6 @@ function damageAddons(): void {
   }
 }
 
-/** Any Node.js then reports the Node-API of version 20. */
-function lackNodeApi10(): void {
-  remove('compiled');
-  writeFileSync(join(folder, 'preload.cjs'), "Object.defineProperty(process.versions, 'napi', { value: '9' });");
-}
-
 describe.each([
   ['this machine', process.execPath],
   ['the image', shippedNode],
@@ -53,12 +50,11 @@ describe.each([
   beforeEach(() => {
     mkdirSync(join(folder, 'bin'));
     symlinkSync(node, join(folder, 'bin', 'node'));
-    writeFileSync(join(folder, 'preload.cjs'), '');
   });
 
   /** The PATH has no build tools. */
   function run(command: string) {
-    const env = { PATH: join(folder, 'bin'), NODE_OPTIONS: '--require ./preload.cjs' };
+    const env = { PATH: join(folder, 'bin') };
     const options = { cwd: folder, env, shell: true, timeout: patienceMs, encoding: 'utf8' } as const;
     const { status, stdout, stderr } = spawnSync(command, options);
     return { status, output: stdout + stderr };
@@ -71,7 +67,6 @@ describe.each([
   it.each([
     ['is missing', removeAddons],
     ['does not load', damageAddons],
-    ['needs a newer Node.js', lackNodeApi10],
   ])('a node and the build give advice if the addon %s', async (_fault, cause) => {
     cause();
     const [http = 0, raft = 0] = await freePorts(2);

@@ -114,7 +114,8 @@ async function exportSpans(
   const url = new URL(`${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const metrics = new Metrics();
   const logger = { log: jest.fn(), warn, error: jest.fn(), debug: jest.fn() };
-  const tracer = otlpTracer({ url, protocol, continuesTraces: true }, { nodeId: 'a', metrics, logger });
+  const sampling = { ratio: 1, followsParent: true };
+  const tracer = otlpTracer({ url, protocol, continuesTraces: true, sampling }, { nodeId: 'a', metrics, logger });
   const outcome = { id: 'r', method: 'GET', route: null, status: 200, code: null, tokenName: null, address: null };
   for (let count = 0; count < spans; count += 1) {
     tracer.begin('GET', {})?.end({ ...outcome, scheme: 'http' }, 1);

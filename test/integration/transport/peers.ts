@@ -173,7 +173,7 @@ export async function dialRaw(port: number): Promise<Socket> {
 /** Everything that the other side sends before it closes. */
 export async function readToEnd(socket: Socket): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  socket.on('data', (chunk) => chunks.push(chunk));
+  socket.on('data', (chunk: Buffer) => chunks.push(chunk));
   if (!socket.closed) {
     await new Promise((resolve) => socket.once('close', resolve));
   }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Configuration } from '../../../src/raft/index.js';
 import type { PeerMessage } from '../../../src/ports/member-messages.js';
 import type { AppendEntries } from '../../../src/raft/index.js';
@@ -105,9 +105,8 @@ describe('peers that know each other', () => {
 
   it('deliver every type of message as soon as it has arrived', async () => {
     const [a] = await pair();
-    const arrived = Object.values(arbitraryMessages).flatMap((messages) =>
-      fc.sample(messages, { numRuns: 1, seed: 1 }),
-    );
+    const samples = Object.values(arbitraryMessages).map((messages) => fc.sample(messages, { numRuns: 1, seed: 1 }));
+    const arrived = (await Promise.all(samples)).flat();
     for (const message of arrived) {
       a.deliver({ ...message, from: 'b', fromInstance: 'b-disk', to: 'a' });
     }

@@ -3,10 +3,6 @@ import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 // For all tiers, because they share Jest's workers.
 import '../aged-clock.mjs';
-import { trackAsyncStorages } from '../async-storages.mjs';
-
-/** Jest itself leaves one enabled for each spec file. */
-const disableAsyncStorages = trackAsyncStorages();
 
 /**
  * Jest's Node environment with an ordinary global object. In Jest's own, each use of a global such as `Math` goes through an
@@ -28,7 +24,6 @@ export default class PlainGlobalsEnvironment extends TestEnvironment {
 
   async teardown() {
     await Promise.all(this.global.temporaryFolders.map((folder) => rm(folder, { recursive: true, force: true })));
-    disableAsyncStorages();
     await super.teardown();
   }
 }

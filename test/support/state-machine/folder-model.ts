@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Short names that share folders, from the neighbors of `/` and the characters that UTF-16 orders differently than UTF-8. */
 export function names(minLength: number, maxLength: number): fc.Arbitrary<string> {

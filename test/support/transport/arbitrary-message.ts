@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Configuration, encodeConfiguration } from '../../../src/raft/index.js';
 import type { Divergence, PeerMessage } from '../../../src/ports/member-messages.js';
 import type { Entry, Member, MembershipChange, SnapshotMetadata } from '../../../src/raft/index.js';

@@ -1,19 +1,16 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { shippedNode } from '../../support/cluster/shipped-node.js';
 import type { ProbedNode } from '../../support/connections/probed-node.js';
 import { Testbed } from '../../support/connections/testbed.js';
-import { checkCapability, describeIf } from '../../support/optional.js';
 import { OtlpReceiver } from '../../support/otlp-receiver.js';
 import { endOf, program } from '../../support/raftctl.js';
-
-const knowsProxies = execFileSync(shippedNode, ['-p', "process.allowedNodeEnvironmentFlags.has('--use-env-proxy')"]);
 
 let testbed: Testbed;
 let behavior: 'connects' | 'refuses' | 'is silent';
@@ -52,7 +49,7 @@ async function nodeWithCollector(): Promise<{ node: ProbedNode; receiver: OtlpRe
   return { node, receiver, address };
 }
 
-describeIf(checkCapability('a Node.js that knows NODE_USE_ENV_PROXY', knowsProxies.includes('true')))('a proxy', () => {
+describe('a proxy', () => {
   beforeEach(async () => {
     testbed = await Testbed.create();
     tunnels = new Set();

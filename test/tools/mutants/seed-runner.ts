@@ -31,7 +31,7 @@ async function run({ from, until, events }: SeedRange): Promise<void> {
     }
     await report({ kind: 'ended', seed, failure });
   }
-  process.disconnect();
+  process.disconnect?.();
 }
 
 /** Resolves when the parent can have it: a seed that never ends must not hold back what is known. */

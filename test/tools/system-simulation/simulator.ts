@@ -1,5 +1,4 @@
 import { Logger } from '@nestjs/common';
-import { trackAsyncStorages } from '../../support/async-storages.mjs';
 import { observeAppliers } from './cluster/ledger.js';
 import { defectNamed } from './defects/defects.js';
 import type { Defect } from './defects/defects.js';
@@ -23,7 +22,6 @@ const signalReadIntervalMs = 100;
 export class Simulator {
   private readonly clients = new Map<Defect | undefined, ClientModule>();
   private readonly servers = new Map<Defect | undefined, ServerModule>();
-  private readonly disableAsyncStorages = trackAsyncStorages();
   private kernel = new Kernel(new Dice(0));
   private serverSeed = 0;
   private world: World | undefined;
@@ -62,7 +60,6 @@ export class Simulator {
           : playSlowCluster(world, run.slowness);
       })
       .catch(report.crash.bind(report));
-    this.disableAsyncStorages();
     this.world = undefined;
     return report.result(run, keepsTrace);
   }

@@ -28,8 +28,8 @@ describe('the Dockerfile', () => {
 
   it.each<[string, string | RegExp, string, RegExp]>([
     ['a base without a digest', /@sha256:[0-9a-f]+/, '', /not pinned/],
-    ['a base of no version', ':24.21.0-trixie-slim@', ':latest@', /names no version/],
-    ['two bases', '24.21.0', '24.20.0', /different bases/],
+    ['a base of no version', ':26.13.0-trixie-slim@', ':latest@', /names no version/],
+    ['two bases', '26.13.0', '26.12.0', /different bases/],
     ['root', 'USER 65532:65532', 'USER 0:0', /the user is not/],
     ['a user by name', 'USER 65532:65532', 'USER node', /the user is not/],
     ['an entrypoint in a shell', /^ENTRYPOINT .*$/m, 'ENTRYPOINT node dist/main.js', /list of words/],

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeText, encodeText } from '../../../src/lib/bytes.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
@@ -40,10 +40,22 @@ function namesOf({ items, prefixes }: FolderResult): string[] {
   return [...items.map(({ key }) => key), ...prefixes].sort(compareBytes);
 }
 
+test.each(['é', 'я', '\u07ff', '€', '😀'])('a long key that ends in %s is listed whole, also in the past', (end) => {
+  const keys = ['é', 'я', '😀'].map((unit) => unit.repeat(300 / unit.length) + end);
+  const store = newStore();
+  put(store, keys);
+  const listed = () =>
+    store.read().keyspace.historyReader.at(revision).list({ prefix: '', after: null, limit: 10 }).items;
+  const revision = store.revision();
+  expect(listed().map(({ key }) => key)).toEqual(keys);
+  apply(store, { kind: 'deletePrefix', prefix: '' });
+  expect(listed().map(({ key }) => key)).toEqual(keys);
+});
+
 describe('a folder listing', () => {
   const keySets = fc.uniqueArray(names(1, 5), { minLength: 1, maxLength: 25, size: 'max' });
 
-  test('equals that of a model at every revision', () => {
+  test('equals that of a model at every revision', async () => {
     const steps = fc.array(fc.oneof(keySets, names(1, 2)), { minLength: 3, maxLength: 6 });
     const property = fc.property(steps, fc.array(listings, { minLength: 3 }), (writes, requests) => {
       const store = newStore();
@@ -70,10 +82,10 @@ describe('a folder listing', () => {
         }
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
-  test('loses and repeats nothing when pages end at keys that did not exist', () => {
+  test('loses and repeats nothing when pages end at keys that did not exist', async () => {
     const stored = { value: encodeText('1'), createRevision: 1, modRevision: 1, version: 1 };
     const sourceOf =
       (keys: readonly string[]): FormsFrom =>
@@ -92,7 +104,7 @@ describe('a folder listing', () => {
         modelListing(existing, request),
       );
     });
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   });
 
   test('reads one key per entry, and bounds its pages where later changes are in the way', () => {

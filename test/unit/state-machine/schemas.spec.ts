@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeText } from '../../../src/lib/bytes.js';
 import { schemaBytesMax, schemaLevel } from '../../../src/state-machine/index.js';
 import type { Command, PutCommand } from '../../../src/state-machine/index.js';
@@ -18,7 +18,7 @@ const checkOf = (node: Driver, invalid: number[] = []) => ({
   check: { digest: node.store.peek().schemas.table.digest, invalid },
 });
 
-test('a key is covered by its own schema and by that of each of its prefixes', () => {
+test('a key is covered by its own schema and by that of each of its prefixes', async () => {
   const name = fc.string({ unit: fc.constantFrom('a', 'b', '😀'), maxLength: 4 });
   const scopes = fc.array(fc.oneof(fc.record({ key: name }), fc.record({ prefix: name })), { maxLength: 20 });
   const property = fc.property(scopes, name, (drawn, key) => {
@@ -28,7 +28,7 @@ test('a key is covered by its own schema and by that of each of its prefixes', (
     );
     expect([table.covering(key), table.appliesTo(put(key))]).toEqual([expected.reverse(), expected.length > 0]);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test.each<Command>([

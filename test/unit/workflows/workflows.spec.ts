@@ -34,7 +34,7 @@ describe('the workflows', () => {
     ],
     ['run for hours', '    timeout-minutes: 15\n', '', /hours/],
     ['run anywhere', 'ubuntu-24.04', 'ubuntu-latest', /changes by itself/],
-    ['run in any container', /container: .*/.exec(release)?.[0] ?? '', 'container: node:24', /container .* changes/],
+    ['run in any container', /container: .*/.exec(release)?.[0] ?? '', 'container: node:26', /container .* changes/],
     ['need a job that is not there', 'needs: verify', 'needs: tests', /needs tests/],
     ['name a script that is not there', 'npm run verify', 'npm run verifies', /verifies is no script/],
     ['keep credentials', 'persist-credentials: false', 'fetch-depth: 0', /credentials/],

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig } from '@smithy/core/config';
-import { parseUrl } from '../../../../src/lib/url.js';
 import { proxyOptions } from '../../../../src/process/proxy-options.js';
 import { explainCredentialsError, explainS3Error } from './s3-errors.js';
 
@@ -25,7 +24,7 @@ export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags, idleMsMax = 
   // The SDK is bundled, so its notice about future versions concerns no user.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true';
   const endpoint = s3Endpoint ?? variable('AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
-  if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && parseUrl(endpoint) !== null)) {
+  if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && URL.parse(endpoint) !== null)) {
     throw new TypeError(`The S3 endpoint "${endpoint}" must be a URL that starts with https:// or http://.`);
   }
   const caFile = variable('AWS_CA_BUNDLE');

@@ -9,7 +9,7 @@ import { CommandFailure, exitCodes } from '../exit-codes.js';
 
 export type ListenAddress = Address | { readonly path: string };
 
-/** The limit of macOS, which is below that of Linux. Node.js 20 silently cuts a longer path off. */
+/** The limit of macOS, which is below that of Linux. */
 const socketPathBytesMax = 103;
 
 /** Reads `--listen`. @throws CommandFailure unless only this machine can reach the address. */

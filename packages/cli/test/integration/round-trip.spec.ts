@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { storedConfig } from '../../../client/src/nestjs/config/stored-config.js';
 import { applyFiles } from '../../src/config/documents.js';
@@ -47,7 +47,7 @@ describe.each([
   ['app.yaml', (value: object) => stringify(value, { compat: 'yaml-1.1' }).replace(/^([ :-]*)<<:/gm, '$1"<<":')],
 ])('any object in %s reaches the application unchanged', (name, serialize) => {
   it('by config apply', async () => {
-    const property = fc.asyncProperty(object, async (value) => {
+    const property = fc.property(object, async (value) => {
       const run = await cli.run({}, (context) => applyFiles(context, 'app', [cli.file(name, serialize(value))]));
       expect(run).toEqual({ ...run, code: 0 });
       expect(canonical(await storedConfig({ ...cli.server.options(), key: 'app' })())).toBe(canonical(value));
@@ -57,7 +57,7 @@ describe.each([
 
   it('by import, unless that warns or refuses', async () => {
     const prefix = 'app/';
-    const property = fc.asyncProperty(object, async (value) => {
+    const property = fc.property(object, async (value) => {
       await cli.client.deletePrefix(prefix);
       const { errors } = await cli.run({ prefix }, (context) => importTree(context, cli.file(name, serialize(value))));
       fc.pre(errors === '');

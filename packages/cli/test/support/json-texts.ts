@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const space = fc.constantFrom('', '', ' ', '\r\n\t');
 const spelledStrings = ['"\\u00e9\\/"', '"\\ud83d\\ude00"', '"\ufeff"', '"\\\\"', '",\\"value\\":[ "'];

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LIST_LIMIT_DEFAULT } from '../../../../src/http/routes/shared/read-options.js';
 import { inJobs } from '../../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
@@ -54,7 +54,7 @@ const numbered = (count: number, suffix = ''): [string, string][] =>
   Array.from({ length: count }, (_, index) => [`k/${100_000 + index}${suffix}`, '1']);
 
 it('passes any key and JSON text through put, get, export and import unchanged', async () => {
-  const property = fc.asyncProperty(keysWithJson(60), async (pairs) => {
+  const property = fc.property(keysWithJson(60), async (pairs) => {
     await clear();
     const single = pairs.filter((_, index) => index % 15 === 0);
     const others = exportOf(pairs.filter((pair) => !single.includes(pair)));

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compactJson, exactJson } from '../../../client/src/exact-json.js';
 import { detectSource } from '../../src/import-export/detect-source.js';
 import type { Entry, Skipped } from '../../src/import-export/entry.js';
@@ -30,7 +30,7 @@ async function read(
 
 it('reads any export back exactly, in any encoding and cut into any chunks', async () => {
   const encodings = fc.constantFrom('utf8', 'utf16le');
-  const property = fc.asyncProperty(
+  const property = fc.property(
     keysWithJson(5),
     encodings,
     fc.integer({ min: 2, max: 80 }),
@@ -45,7 +45,7 @@ it('reads any export back exactly, in any encoding and cut into any chunks', asy
 
 it('accepts a damaged file only if it is still JSON', async () => {
   const edits = fc.constantFrom('', ',', ':', '"', '}', ']', '0', '\\', '\n');
-  const property = fc.asyncProperty(jsonText, fc.nat(), edits, async (json, position, edit) => {
+  const property = fc.property(jsonText, fc.nat(), edits, async (json, position, edit) => {
     const characters = Array.from(`{"a":${json} } `);
     characters[1 + (position % (characters.length - 1))] = edit;
     const text = characters.join('');
@@ -55,7 +55,7 @@ it('accepts a damaged file only if it is still JSON', async () => {
   await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
-it('keeps the text of the values in a response', () => {
+it('keeps the text of the values in a response', async () => {
   const property = fc.property(jsonText, (json) => {
     const response = `{"items":[{"key":${JSON.stringify(json)},"value":${json},"previous":${json}}],"revision":3}`;
     const parsed = exactJson.parse(response);
@@ -64,7 +64,7 @@ it('keeps the text of the values in a response', () => {
     expect(JSON.parse(compactJson(parsed))).toEqual(JSON.parse(response));
     expect(compactJson(parsed)).not.toContain('\n');
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 it('finds nothing in the export of an empty etcd', async () => {

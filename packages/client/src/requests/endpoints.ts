@@ -1,5 +1,4 @@
 import { assert } from '../../../../src/lib/assert.js';
-import { parseUrl } from '../../../../src/lib/url.js';
 import { RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import type { TlsOptions } from '../transport/transport.js';
@@ -104,4 +103,13 @@ function noEndpoint(what: string): RaftdbError {
     code: 'INVALID_PARAMETER',
     status: null,
   });
+}
+
+/** `URL.parse` is missing in Safari 17, and in the jsdom of Jest 29. */
+function parseUrl(text: string): URL | null {
+  try {
+    return new URL(text);
+  } catch {
+    return null;
+  }
 }

@@ -9,7 +9,10 @@ export class FetchTransport implements Transport {
   private closing = new AbortController();
 
   /** @param fetch - Default: that of the place where the program runs. */
-  constructor(private readonly fetch: typeof globalThis.fetch = (...request) => globalThis.fetch(...request)) {}
+  constructor(
+    private readonly fetch: (url: string, init: RequestInit) => Promise<Response> = (...request) =>
+      globalThis.fetch(...request),
+  ) {}
 
   async send({ method, base, path, headers, body, signal, ...limits }: ScopedRequest): Promise<HttpAnswer> {
     const scope = new Scope(systemRuntime, [signal, this.closing.signal]);

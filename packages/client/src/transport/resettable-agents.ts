@@ -65,7 +65,7 @@ export class TlsAgent extends HttpsAgent {
 }
 
 /**
- * Makes a connection resettable, and gives it an error listener for life. Node 20 has none while it returns a connection to the pool,
+ * Makes a connection resettable, and gives it an error listener for life. Node has none while it returns a connection to the pool,
  * which is when it reports a write that failed after an early response.
  */
 function adopt({ connection, tcp }: Record<'connection' | 'tcp', Socket>): Socket {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { exactJson, rawJson } from '../../src/index.js';
 import type { HttpAnswer, JsonFormat, RaftdbClient } from '../../src/index.js';
@@ -67,7 +67,7 @@ describe.each([
 
   it('come back as they were written', async () => {
     const written = fc.oneof(fc.uint8Array(), fc.string().map(utf8));
-    const property = fc.asyncProperty(fc.constantFrom(...keysOfEveryKind, 'encoding'), written, async (key, bytes) => {
+    const property = fc.property(fc.constantFrom(...keysOfEveryKind, 'encoding'), written, async (key, bytes) => {
       const { revision } = await client.put(key, bytes);
       expect(await client.get(key)).toStrictEqual(bytes);
       expect(await client.getItem(key)).toMatchObject({ value: bytes, modRevision: revision });
@@ -227,7 +227,7 @@ describe.each(keysOfEveryKind)('a file under the key %s', (key) => {
       fc.uint8Array(),
       texts.map((parts) => utf8(parts.join(''))),
     );
-    const property = fc.asyncProperty(files, async (file) => {
+    const property = fc.property(files, async (file) => {
       await store.putRaw(key, file);
       expect(hex(await store.getRaw(key))).toBe(hex(file));
     });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { startNode } from '../../../../src/index.js';
 import type { RunningNode } from '../../../../src/index.js';
@@ -56,7 +56,7 @@ it('starts a replica with a read-only token on the newest valid one of the last 
   const depths = new Set<number>();
   const refusal = expect.stringMatching(/is invalid|was deleted/);
   let runs = 0;
-  const property = fc.asyncProperty(fc.array(step, { maxLength: 16, size: 'max' }), async (steps) => {
+  const property = fc.property(fc.array(step, { maxLength: 16, size: 'max' }), async (steps) => {
     const key = `config/${(runs += 1)}/pool`;
     const versions: Versions = [];
     await admin.publishSchema({ key }, schema);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { exactJson, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
@@ -125,9 +125,6 @@ describe('the published schema of a URL', () => {
     fc.webUrl(),
     fc.constantFrom('HTTPS://例え.example', 'mailto:a@b', 'git+ssh://[::1]', 'a.b-1:', 'http:a.example', 'a.example/b'),
   );
-  const candidates = fc
-    .sample(fc.tuple(url, fc.nat(6), skipped), { seed: 1, numRuns: 2000 })
-    .map(([text, position, inserted]) => text.slice(0, position) + inserted + text.slice(position));
 
   it.each<[string, z.ZodType]>([
     ['any', z.url()],
@@ -142,6 +139,10 @@ describe('the published schema of a URL', () => {
         .check(z.url()),
     ],
   ])('refuses nothing that Zod accepts: %s', async (key, schema) => {
+    const sample = await fc.sample(fc.tuple(url, fc.nat(6), skipped), { seed: 1, numRuns: 2000 });
+    const candidates = sample.map(
+      ([text, position, inserted]) => text.slice(0, position) + inserted + text.slice(position),
+    );
     const valid = candidates.filter((each) => schema.safeParse(each).success);
     expect(valid.length).toBeGreaterThan(200);
     await store.put(key, valid);

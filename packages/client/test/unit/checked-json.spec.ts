@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { exactJson, rawJson } from '../../src/index.js';
 import type { JsonFormat, RaftdbClient } from '../../src/index.js';
 import { jsonOf } from '../../src/values/checked-json.js';
@@ -102,9 +102,9 @@ describe.each([
     expect(JSON.parse(jsonOf(value, format))).toEqual(JSON.parse(JSON.stringify(value)));
   });
 
-  it('accepts all JSON', () => {
+  it('accepts all JSON', async () => {
     const property = fc.property(fc.jsonValue(), (value) => jsonOf(value, format) === format.stringify(value));
-    fc.assert(property, { seed: 3 });
+    await fc.assert(property, { seed: 3 });
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { entriesBelow, treeBelow } from '../../src/values/key-tree.js';
 
 it.each([
@@ -24,7 +24,7 @@ it('divides a tree between a key and the folder of the same name', () => {
   expect(entriesBelow('p/', treeBelow('p/', stored), stored.keys())).toEqual(stored);
 });
 
-it('loses nothing of a copied tree, whichever keys are stored by now', () => {
+it('loses nothing of a copied tree, whichever keys are stored by now', async () => {
   const name = fc.constantFrom('a', 'b', '', 'a/b', '__proto__');
   const key = fc.array(name, { minLength: 1, maxLength: 3 }).map((names) => `p/${names.join('/')}`);
   const value = fc.anything({ key: name, values: [fc.nat(), fc.constant(null)], maxDepth: 3 });
@@ -32,5 +32,5 @@ it('loses nothing of a copied tree, whichever keys are stored by now', () => {
     const tree = treeBelow('p/', Object.entries(earlier));
     expect(treeBelow('p/', entriesBelow('p/', tree, keys))).toEqual(tree);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

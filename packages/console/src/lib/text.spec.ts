@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatBytes, formatDuration } from './format.js';
 import { indented } from './json-text.js';
 import { hrefOf, parseRoute } from './route.js';
@@ -18,11 +18,11 @@ it('shows the spaces at the ends of a name and of its parts, but not those of ot
   expect(visibleText(' a / b ')).toBe(' a / b ');
 });
 
-it('carries any key through a URL', () => {
+it('carries any key through a URL', async () => {
   const property = fc.property(fc.string({ unit: 'binary' }), (key) => {
     expect(parseRoute(new URL(hrefOf('keys', { key }), 'http://localhost/ui/').hash).query.get('key')).toBe(key);
   });
-  fc.assert(property, { seed: 1, examples: [['a/%2F'], ['..'], ['a+b &c=#?']] });
+  await fc.assert(property, { seed: 1, examples: [['a/%2F'], ['..'], ['a+b &c=#?']] });
 });
 
 it('indents without touching numbers, escapes, order or duplicate names', () => {

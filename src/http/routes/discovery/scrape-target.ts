@@ -1,6 +1,5 @@
 import { formatAddress, isWildcardHost, parseAddress, parseBind } from '../../../lib/address.js';
 import { decodeText } from '../../../lib/bytes.js';
-import { parseUrl } from '../../../lib/url.js';
 import type { StoredValue } from '../../../state-machine/index.js';
 
 export interface ScrapeTarget {
@@ -42,7 +41,7 @@ function joinAddress({ host, port }: Record<'host' | 'port', unknown>): string |
 
 /** Only the scheme, host and port of a URL are used, so its credentials stay out of Prometheus's labels. */
 function parseTarget(text: string): ScrapeTarget | null {
-  const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
+  const url = /^https?:\/\//i.test(text) ? URL.parse(text) : null;
   if (url === null) {
     return targetAt(text, null);
   }

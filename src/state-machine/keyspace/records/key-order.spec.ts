@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeText } from '../../../lib/bytes.js';
 import { endOfPrefix, fromOrderedForm, toOrderedForm } from './key-order.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
@@ -27,8 +27,8 @@ describe('the order of the forms', () => {
     expect(compareForms('\u{1f600}', '\ufeff')).toBeGreaterThan(0);
   });
 
-  test('is the order of the UTF-8 bytes', () => {
-    fc.assert(
+  test('is the order of the UTF-8 bytes', async () => {
+    await fc.assert(
       fc.property(key, key, (left, right) => {
         expect(Math.sign(compareForms(left, right))).toBe(compareBytes(left, right));
       }),
@@ -38,8 +38,8 @@ describe('the order of the forms', () => {
 });
 
 describe('the ordered form', () => {
-  test('leads back to the key', () => {
-    fc.assert(
+  test('leads back to the key', async () => {
+    await fc.assert(
       fc.property(key, (text) => {
         expect(fromOrderedForm(toOrderedForm(text))).toBe(text);
       }),
@@ -47,8 +47,8 @@ describe('the ordered form', () => {
     );
   });
 
-  test('keeps prefixes', () => {
-    fc.assert(
+  test('keeps prefixes', async () => {
+    await fc.assert(
       fc.property(key, key, (left, right) => {
         expect(toOrderedForm(left).startsWith(toOrderedForm(right))).toBe(left.startsWith(right));
         expect(toOrderedForm(left + right).startsWith(toOrderedForm(left))).toBe(true);
@@ -68,8 +68,8 @@ describe('endOfPrefix', () => {
     expect(endOfPrefix(prefix)).toBe(end);
   });
 
-  test('parts what begins with the prefix from what comes after it', () => {
-    fc.assert(
+  test('parts what begins with the prefix from what comes after it', async () => {
+    await fc.assert(
       fc.property(key, key, (prefix, other) => {
         const form = toOrderedForm(prefix);
         const candidate = toOrderedForm(other);

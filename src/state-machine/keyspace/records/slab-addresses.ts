@@ -1,5 +1,3 @@
-/// <reference lib="es2024.arraybuffer" />
-
 /** What is stored in slabs begins at multiples of this number of bytes. */
 const unitBytes = 8;
 /** Length of a slab in bytes. Something longer has a slab of its own, of its length. */

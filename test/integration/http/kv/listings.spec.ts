@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { groupedPage } from '../../../../packages/client/src/folders.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../../../packages/client/src/index.js';
 import type { LeasePage } from '../../../../packages/client/src/index.js';
@@ -92,7 +92,7 @@ test.each([
   ['old', (): boolean => true],
   ['mixed', (): boolean => requests % 3 === 0],
 ])('the client lists the same children from %s nodes', async (kind, isOld) => {
-  const keys = [...new Set(fc.sample(names(1, 5), { seed: 1, numRuns: 40 })), 'e\uffff/', 'e😀'].map(
+  const keys = [...new Set(await fc.sample(names(1, 5), { seed: 1, numRuns: 40 })), 'e\uffff/', 'e😀'].map(
     (key) => kind + key,
   );
   // The highest keys that their folders can hold.
@@ -101,7 +101,7 @@ test.each([
   }
   await client.putMany(keys.map((key) => [key, 1] as const));
   const reader = clientOf(node.root, isOld);
-  const property = fc.asyncProperty(listings, async ({ delimiter, limit: pageSize, ...range }) => {
+  const property = fc.property(listings, async ({ delimiter, limit: pageSize, ...range }) => {
     const [prefix, after] = [kind + range.prefix, kind + (range.after ?? '')];
     const expected = modelListing(keys, { prefix, delimiter, after });
     for await (const entry of reader.children(prefix, { delimiter, after, pageSize })) {

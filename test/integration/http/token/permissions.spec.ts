@@ -48,7 +48,7 @@ async function ask(method: string, url: string, { token, body, headers = {} }: A
     ...(body === undefined ? {} : { payload: JSON.stringify(body) }),
   });
   const text = answer.body;
-  const isJson = String(answer.headers['content-type']).includes('json');
+  const isJson = method !== 'HEAD' && String(answer.headers['content-type']).includes('json');
   return {
     status: answer.statusCode,
     headers: answer.headers,

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rawJson } from '../../../../packages/client/src/index.js';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, mebibyte, rootToken } from '../../../support/browser/console-cluster.js';
@@ -14,8 +14,8 @@ const files = [
   Buffer.alloc(mebibyte, 0xfe),
   // Valid UTF-8 that exceeds the limit only by its escapes.
   Buffer.alloc(mebibyte, '\n'),
-  ...fc.sample(fc.uint8Array({ size: 'large' }), { seed: 1, numRuns: 6 }).map((bytes) => Buffer.from(bytes)),
-  ...fc.sample(texts, { seed: 1, numRuns: 6 }).map((text) => Buffer.from(text)),
+  ...(await fc.sample(fc.uint8Array({ size: 'large' }), { seed: 1, numRuns: 6 })).map((bytes) => Buffer.from(bytes)),
+  ...(await fc.sample(texts, { seed: 1, numRuns: 6 })).map((text) => Buffer.from(text)),
 ];
 
 describeWithBrowser('files in the web console', () => {

@@ -1,11 +1,9 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { makeCertificates } from '../../../../src/commands/make-certificates.js';
 import type { NodeProcess } from '../../../support/cluster/node-process.js';
 import { ProcessCluster, quickBootstrap, stableLeader } from '../../../support/cluster/process-cluster.js';
-import { shippedNode } from '../../../support/cluster/shipped-node.js';
 import { newKey, TestIssuer } from '../../../support/http/test-issuer.js';
 import { hangFile } from '../../../support/hung-file.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
@@ -75,8 +73,7 @@ it('a node whose mounted files all hang reports that, verifies JWTs, writes, and
   await node.says(`the previous certificate stays in use: ${folder}`);
   expect(await put(issuer.jwt())).toBe(200);
   await node.ready();
-  const hasExecve = execFileSync(shippedNode, ['-p', 'typeof process.execve']).includes('function');
-  expect(await node.stop('SIGTERM')).toBe(hasExecve ? 0 : null);
+  expect(await node.stop('SIGTERM')).toBe(0);
   expect(node.output).toContain('the process ends without waiting for');
   expect(node.output).not.toContain('connections are still open');
 });

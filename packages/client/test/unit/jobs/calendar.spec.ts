@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { CronExpression } from '@nestjs/schedule';
 import { CronTime } from 'cron';
 import { Cron } from 'croner';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Calendar } from '../../../src/jobs/calendar.js';
 
 const nowMs = Date.parse('2030-01-01T00:00:00Z');
@@ -52,7 +52,7 @@ function fieldFrom(min: number, max: number): fc.Arbitrary<string> {
 
 const [sixty, hours, months] = [fieldFrom(0, 59), fieldFrom(0, 23), fieldFrom(1, 12)];
 
-it('agrees with @Cron in UTC', () => {
+it('agrees with @Cron in UTC', async () => {
   // The days end at 28, or with the field, so that each expression occurs.
   const days = fc.oneof(fieldFrom(1, 28), fc.constantFrom('1-31', '2-31', '1-15,16-31'));
   const crons = fc.oneof(
@@ -69,7 +69,7 @@ it('agrees with @Cron in UTC', () => {
       arbitrary: fc.tuple(sixty, sixty, hours, days, months, fieldFrom(0, 7)).map((fields) => fields.join(' ')),
     },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(crons, fc.nat(365 * 86_400), (cron, seconds) => {
       const afterMs = Date.parse('2026-01-01T00:00Z') + seconds * 1000;
       const expected = new CronTime(cron, 'UTC').getNextDateFrom(new Date(afterMs), 'UTC').toMillis();
@@ -79,7 +79,7 @@ it('agrees with @Cron in UTC', () => {
   );
 });
 
-it('gives all other expressions the meaning that Croner does, also when the clocks change', () => {
+it('gives all other expressions the meaning that Croner does, also when the clocks change', async () => {
   const times = fc.tuple(
     fc.constantFrom('0', '30', '0,30', '*/20', '0-59/20'),
     fc.constantFrom('2', '1-3', '2,14', '*'),
@@ -95,7 +95,7 @@ it('gives all other expressions the meaning that Croner does, also when the cloc
     '26W * 0#5',
   );
   const starts = fc.constantFrom('2030-03-30T22:00Z', '2030-10-26T22:00Z').map(Date.parse);
-  fc.assert(
+  await fc.assert(
     fc.property(times, days, starts, fc.nat(300), (time, day, startMs, minutes) => {
       const [cron, afterMs] = [`${time.join(' ')} ${day}`, startMs + minutes * 60_000];
       const plain = new Cron(cron, { timezone: 'Europe/Berlin', fixedTimeRule: 'no-wildcard' });
@@ -111,10 +111,10 @@ it('reads other whitespace and another case as the clean form', () => {
   expect(occurrences(' 0\t2 * jan mon\n', 'utc', '2030-01-01T00:00Z', 1)).toEqual(['01-07T02:00']);
 });
 
-it('finds the same latest occurrence as a walk through all of them', () => {
+it('finds the same latest occurrence as a walk through all of them', async () => {
   const crons = ['30 2 * * *', '*/20 * * * *', '0 30 1,2 * * *', '0 9 * * MON-FRI'];
   const starts = ['2030-03-29T00:00Z', '2030-10-25T00:00Z'].map(Date.parse);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...crons), fc.constantFrom(...starts), fc.nat(4 * 86_400_000), (cron, fromMs, ms) => {
       const calendar = new Calendar(cron, 'Europe/Berlin', nowMs);
       let walkedMs = fromMs;

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { padded, recordBytes, recordOf } from '../../../src/jobs/job-record.js';
 
 const time = '2030-01-01T02:00:00.000Z';
@@ -7,10 +7,10 @@ const run = { dueAt: time, attempt: 1, manual: false, status: 'failed', startedA
 const record = { cron: '0 2 * * *', timeZone: 'UTC', nextDueAt: time, lastDueAt: time, owedSince: time };
 const stored = (value: unknown): string => JSON.stringify(padded(recordOf(JSON.stringify(value))));
 
-it('has the same size and is well-formed whatever the error and the host, and is stable once stored', () => {
+it('has the same size and is well-formed whatever the error and the host, and is stable once stored', async () => {
   const unit = fc.constantFrom('a', 'é', '😀', '"', '\n', '\u0000', '\ud800', '\udc00');
   const text = fc.option(fc.string({ unit, maxLength: 1200, size: 'max' }));
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (error, host) => {
       const json = stored({ ...record, run: { ...run, error, host } });
       expect(Buffer.byteLength(json)).toBe(recordBytes);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { normalized, restored } from './line-endings.js';
 
 const texts = fc.string({ unit: fc.constantFrom('a', 'b', '\r', '\n', '\r\n', '\0', '\uFEFF') });
@@ -8,17 +8,17 @@ function edit(original: string, edited: string, previous = original): string {
   return restored({ original, previous, edited });
 }
 
-it('restores an unedited text, also after it was cleared', () => {
+it('restores an unedited text, also after it was cleared', async () => {
   const property = fc.property(texts, (text) => edit(text, normalized(text), '') === text);
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
-it('saves exactly the lines that the field shows', () => {
+it('saves exactly the lines that the field shows', async () => {
   const property = fc.property(texts, texts, (original, other) => {
     const edited = `x${normalized(other)}`;
     expect(normalized(edit(original, edited))).toBe(edited);
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { indented } from '../../lib/json-text.js';
 import type { Value } from '../../lib/value.js';
 import { diffRows } from './diff.js';
@@ -12,7 +12,7 @@ it('finds a change within a single line, and folds the rest', () => {
   ]);
 });
 
-it('loses no line of either side', () => {
+it('loses no line of either side', async () => {
   const json = fc.array(fc.nat(12), { maxLength: 7 }).map((numbers) => JSON.stringify(numbers));
   const property = fc.property(fc.record({ before: json, after: json }), (texts) => {
     for (const side of ['before', 'after'] as const) {
@@ -20,7 +20,7 @@ it('loses no line of either side', () => {
       expect(lines.join('\n')).toBe(indented(texts[side]));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 function changes(before: Value, after: Value): unknown[] {

@@ -1,1 +1,0 @@
-export function trackAsyncStorages(): () => void;
