@@ -43,7 +43,9 @@ async function check() {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) {
     throw new Error(`there are archives for Linux on x64 and arm64, not for ${process.platform} on ${process.arch}`);
   }
-  const shared = Object.entries(process.config.variables).filter(([key, value]) => /^node_shared/.test(key) && value);
+  const shared = Object.entries(process.config.variables).filter(
+    ([key, value]) => /^node_shared/.test(key) && value === true,
+  );
   if (shared.length > 0) {
     throw new Error(`${process.execPath} needs libraries of this machine: run this script with a Node from nodejs.org`);
   }
