@@ -12,7 +12,9 @@ export function redactUsageError(message: string, command: Command): string {
   const [, kind, given = '', suggestion = ''] =
     /^error: unknown (option|command) '(.*)'(\n\(Did you mean .*\)|\. Available commands: .*)?\n$/s.exec(message) ?? [];
   if (kind === undefined) {
-    return message.replace(/ (argument|value) '.*' is invalid/s, ' $1 is invalid');
+    return message
+      .replace(/^(error: too many arguments.*? but got \d+): .*/s, '$1.\n')
+      .replace(/ (argument|value) '.*' is invalid/s, ' $1 is invalid');
   }
   const operands =
     kind === 'option' ? command.registeredArguments.map((argument) => argument.name().toUpperCase()) : [];

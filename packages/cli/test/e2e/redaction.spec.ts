@@ -13,6 +13,7 @@ it.each<[string, readonly string[], RegExp, Environment?]>([
   ['a value like -V', ['put', 'a', '-Vhunter'], /Put --/],
   ['a value like @FILE', ['kv', 'put', 'a', '@hunter'], /ENOENT.*without `kv`/],
   ['a value that is not JSON', ['put', 'a', '--json', 'hunter'], /not JSON/],
+  ['a value in two words', ['put', 'a', 'hunter', 'two\nhunter'], /Expected 2 arguments but got 3\./],
   ['the value of an election', ['elect', 'a', '-hunter'], /elect NAME -- VALUE/],
   ['a PEM given to another command', ['get', 'a', pem], /unknown option/],
   ['a token after a misspelled option', ['ls', `--tokn=${token}`], /unknown option '--tokn'/],
