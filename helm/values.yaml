@@ -312,8 +312,7 @@ backup:
     caSecret: ''
 
 jobs:
-  # Image with `raftctl` for the guard, backups and `helm test`. Empty: the nodes' image, or the chart's version if
-  # their tag is below 0.3.0.
+  # Image with `raftctl` for the guard, backups and `helm test`. Empty: the nodes' image.
   image: ''
   # Resources of these jobs. Backups and restores stream, so they need no more for more data.
   resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 256Mi } }

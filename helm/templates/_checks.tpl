@@ -11,7 +11,6 @@
 {{- end }}
 {{- include "raftdb.checkScaleDown" . }}
 {{- include "raftdb.checkStorage" . }}
-{{- include "raftdb.checkDowngrade" . }}
 {{- $stop := add (int .Values.termination.preStopSeconds) (int .Values.termination.shutdownSeconds) }}
 {{- if le (int .Values.termination.gracePeriodSeconds) $stop }}
 {{- fail (printf "termination.gracePeriodSeconds is %d: it must exceed preStopSeconds and shutdownSeconds together (%d)" (int .Values.termination.gracePeriodSeconds) $stop) }}
@@ -19,8 +18,8 @@
 {{- if and (eq .Values.storage.kind "postgres") (not .Values.postgres.existingSecret) }}
 {{- fail "storage.kind is postgres: name the secret with the URL of the server in postgres.existingSecret" }}
 {{- end }}
-{{- $tls := default dict .Values.tls }}
-{{- $certificate := default dict $tls.certificate }}
+{{- $tls := .Values.tls }}
+{{- $certificate := $tls.certificate }}
 {{- if and $certificate.enabled (not $certificate.issuerName) }}
 {{- fail "tls.certificate.enabled is true: name the issuer in tls.certificate.issuerName" }}
 {{- end }}
@@ -30,7 +29,6 @@
 {{- include "raftdb.checkTlsSecretName" . }}
 {{- include "raftdb.checkSecure" . }}
 {{- include "raftdb.checkTokens" . }}
-{{- include "raftdb.checkFeatures" . }}
 {{- include "raftdb.checkEncryption" . }}
 {{- include "raftdb.checkKeySecret" . }}
 {{- if eq (int .Values.ports.http) (int .Values.ports.raft) }}
@@ -40,11 +38,7 @@
 {{- fail "ingress.enabled is true: name at least one host in ingress.hosts" }}
 {{- end }}
 {{- include "raftdb.checkService" .Values.service }}
-{{- $backup := default dict .Values.backup }}
-{{- if and $backup.enabled (not $backup.schedule) }}
-{{- fail "backup.schedule is missing, as after `helm upgrade --reuse-values` from an earlier chart: pass your values with --values instead" }}
-{{- end }}
-{{- $s3 := default dict $backup.s3 }}
+{{- $s3 := .Values.backup.s3 }}
 {{- if and (not $s3.url) (or $s3.endpoint $s3.existingSecret $s3.region $s3.caSecret) }}
 {{- fail "backup.s3 has no url, so backups would stay in the cluster: set backup.s3.url to s3://BUCKET/PREFIX" }}
 {{- end }}
@@ -66,7 +60,7 @@
 {{- if not (include "raftdb.tokenSecret" .) }}
 {{- $asking := dict "backup" .Values.backup "metrics.serviceMonitor" .Values.metrics.serviceMonitor }}
 {{- range $group, $values := $asking }}
-{{- with (default dict $values).tokenSecret }}
+{{- with $values.tokenSecret }}
 {{- fail (printf "%s.tokenSecret is %s, and the nodes have no tokens: name the secret with the root token in tokens.existingSecret" $group .) }}
 {{- end }}
 {{- end }}

@@ -1,13 +1,13 @@
-{{/* Optional features of the nodes. After `--reuse-values` from an earlier chart, any of their values can be missing. */}}
+{{/* Optional features of the nodes. */}}
 
-{{/* Their settings as YAML. A default adds no flag, so that earlier images still start. */}}
+{{/* Their settings as YAML. A default adds no flag. */}}
 {{- define "raftdb.featureSettings" -}}
-{{- $log := default dict .Values.requestLog }}
+{{- $log := .Values.requestLog }}
 {{- if ne (default "off" $log.mode) "off" }}
 log-requests: {{ $log.mode }}
-log-slow-ms: {{ int (default 100 $log.slowMs) }}
+log-slow-ms: {{ int $log.slowMs }}
 {{- end }}
-{{- $limits := default dict .Values.clientLimits }}
+{{- $limits := .Values.clientLimits }}
 {{- range $key, $flag := dict "requestsPerSecond" "client-requests-per-second" "watches" "client-watches-max" "lockWaits" "client-lock-waits-max" }}
 {{- with index $limits $key }}
 {{ $flag }}: {{ int . }}
@@ -22,10 +22,10 @@ trusted-proxies: {{ join "," . | quote }}
 {{- with include "raftdb.issuers" . }}
 jwt-issuers: {{ quote . }}
 {{- end }}
-{{- if (default dict .Values.configFile).existingSecret }}
+{{- if .Values.configFile.existingSecret }}
 config: /etc/raftdb-config/raftdb.env
 {{- end }}
-{{- if not (or (dig "enabled" true (default dict .Values.ui)) (include "raftdb.lacksRaftctl" .)) }}
+{{- if not .Values.ui.enabled }}
 ui: false
 {{- end }}
 {{- end }}
@@ -47,13 +47,13 @@ ui: false
 
 {{/* The OpenTelemetry variables that `extraEnv` does not set: server-side apply refuses duplicates. */}}
 {{- define "raftdb.tracingEnvironment" -}}
-{{- $tracing := default dict .Values.tracing }}
+{{- $tracing := .Values.tracing }}
 {{- if $tracing.endpoint }}
 {{- $variables := dict
   "OTEL_EXPORTER_OTLP_ENDPOINT" $tracing.endpoint
-  "OTEL_EXPORTER_OTLP_PROTOCOL" (default "http/protobuf" $tracing.protocol)
+  "OTEL_EXPORTER_OTLP_PROTOCOL" $tracing.protocol
   "OTEL_TRACES_SAMPLER" "parentbased_traceidratio"
-  "OTEL_TRACES_SAMPLER_ARG" (dig "sampleRatio" 0.01 $tracing)
+  "OTEL_TRACES_SAMPLER_ARG" $tracing.sampleRatio
   "OTEL_RESOURCE_ATTRIBUTES" (printf "k8s.namespace.name=%s,k8s.pod.name=$(POD_NAME)" .Release.Namespace) }}
 {{- range .Values.extraEnv }}
 {{- $_ := unset $variables .name }}
@@ -69,11 +69,5 @@ ui: false
       name: {{ quote . }}
       key: {{ default "headers" $tracing.headersKey | quote }}
 {{- end }}
-{{- end }}
-{{- end }}
-
-{{- define "raftdb.checkFeatures" -}}
-{{- if and (include "raftdb.lacksRaftctl" .) (or (include "raftdb.featureSettings" .) (include "raftdb.tracingEnvironment" .)) }}
-{{- fail (printf "image.tag is %s, but requestLog, tracing, clientLimits and configFile need 0.3.0: upgrade the image first" .Values.image.tag) }}
 {{- end }}
 {{- end }}

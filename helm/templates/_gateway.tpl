@@ -1,8 +1,4 @@
-{{/* The Gateway API. After `--reuse-values` from an earlier chart, `httpRoute` is missing. */}}
-
-{{- define "raftdb.hasRoute" -}}
-{{- if (default dict .Values.httpRoute).enabled }}true{{ end }}
-{{- end }}
+{{/* The Gateway API. */}}
 
 {{/* The paths of the HTTPRoute, as JSON. */}}
 {{- define "raftdb.routePaths" -}}

@@ -15,7 +15,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: node
 {{- end }}
 
-{{/* Labels of the test pod. The guard has them too: the NetworkPolicy of every chart version admits them. */}}
+{{/* Labels of the test pod. The guard has them too, so that the NetworkPolicy admits it. */}}
 {{- define "raftdb.testLabels" -}}
 app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -31,8 +31,8 @@ app.kubernetes.io/component: backup
 
 {{/* Name of the secret with the certificate of all nodes; empty without TLS. */}}
 {{- define "raftdb.tlsSecret" -}}
-{{- $tls := default dict .Values.tls }}
-{{- if or (dig "certificate" "enabled" false $tls) (include "raftdb.generatesTls" .) }}
+{{- $tls := .Values.tls }}
+{{- if or $tls.certificate.enabled (include "raftdb.generatesTls" .) }}
 {{- $usual := printf "%s-tls" (include "raftdb.fullname" .) }}
 {{- /* An Ingress may share cert-manager's certificate on purpose, and needs its renewals. */}}
 {{- $isTaken := and (not (empty (include "raftdb.generatesTls" .))) (has $usual (include "raftdb.ingressSecrets" . | fromJsonArray)) }}
@@ -40,11 +40,6 @@ app.kubernetes.io/component: backup
 {{- else }}
 {{- default "" $tls.existingSecret }}
 {{- end }}
-{{- end }}
-
-{{/* Whether the nodes also take connections without TLS; releases that know no newer values have no mode. */}}
-{{- define "raftdb.tlsMode" -}}
-{{- default "require" (default dict .Values.tls).mode }}
 {{- end }}
 
 {{/* How clients and probes ask the nodes. */}}
@@ -57,7 +52,7 @@ The scheme of the Ingress, the Gateway, Prometheus and the backups, which contin
 reached yet must understand it too: they have no TLS while the mode becomes `accept`, and take both when it becomes `require`.
 */}}
 {{- define "raftdb.steadyScheme" -}}
-{{- ternary "http" (include "raftdb.scheme" .) (eq (include "raftdb.tlsMode" .) "accept") }}
+{{- ternary "http" (include "raftdb.scheme" .) (eq .Values.tls.mode "accept") }}
 {{- end }}
 
 {{/*
@@ -66,7 +61,7 @@ The name stays, because Ingresses and monitors refer to it.
 */}}
 {{- define "raftdb.appProtocol" -}}
 {{- if include "raftdb.tlsSecret" . }}
-{{- ternary "tcp" "https" (eq (include "raftdb.tlsMode" .) "accept") }}
+{{- ternary "tcp" "https" (eq .Values.tls.mode "accept") }}
 {{- end }}
 {{- end }}
 
@@ -103,12 +98,7 @@ The name stays, because Ingresses and monitors refer to it.
 {{/* Name of the secret with the root token; empty without tokens. */}}
 {{- define "raftdb.tokenSecret" -}}
 {{- $generated := ternary "" (printf "%s-root-token" (include "raftdb.fullname" .)) (not .Values.secure) }}
-{{- default $generated (default dict .Values.tokens).existingSecret }}
-{{- end }}
-
-{{/* Its key there; releases that know no newer values have none. */}}
-{{- define "raftdb.rootKey" -}}
-{{- default "root-token" (default dict .Values.tokens).rootKey }}
+{{- default $generated .Values.tokens.existingSecret }}
 {{- end }}
 
 {{- define "raftdb.serviceAccountName" -}}
@@ -124,14 +114,6 @@ The name stays, because Ingresses and monitors refer to it.
 {{- printf "%s@%s" .Values.image.repository .Values.image.digest }}
 {{- else }}
 {{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) }}
-{{- end }}
-{{- end }}
-
-{{/* Takes the root and a version. Not empty if the tag of the image names an earlier release; other tags tell nothing. */}}
-{{- define "raftdb.imageIsBefore" -}}
-{{- $tag := toString (first .).Values.image.tag }}
-{{- if regexMatch "^v?0\\.[1-9]\\.(0|[1-9][0-9]*)$" $tag }}
-{{- if semverCompare (print "<" (last .)) $tag }}true{{ end }}
 {{- end }}
 {{- end }}
 
@@ -161,5 +143,5 @@ The name stays, because Ingresses and monitors refer to it.
 
 {{/* Not empty if the guard runs. During a reset of the root token, the secret has a token that the cluster does not know yet. */}}
 {{- define "raftdb.isGuarded" -}}
-{{- if and (dig "enabled" true (default dict .Values.guard)) (ne (toString (index .Values.settings "root-token-reset")) "true") }}true{{ end }}
+{{- if and .Values.guard.enabled (ne (toString (index .Values.settings "root-token-reset")) "true") }}true{{ end }}
 {{- end }}

@@ -1,16 +1,10 @@
-{{/* Not empty if the nodes run a release whose image has no raftctl. */}}
-{{- define "raftdb.lacksRaftctl" -}}
-{{- include "raftdb.imageIsBefore" (list . "0.3.0") }}
-{{- end }}
-
 {{- define "raftdb.jobImage" -}}
-{{- $ofChart := printf "%s:%s" .Values.image.repository .Chart.AppVersion }}
-{{- (default dict .Values.jobs).image | default (ternary (include "raftdb.image" .) $ofChart (empty (include "raftdb.lacksRaftctl" .))) }}
+{{- default (include "raftdb.image" .) .Values.jobs.image }}
 {{- end }}
 
 {{/* Metadata of a job's pod. `labels` names the template of its own labels. */}}
 {{- define "raftdb.jobMetadata" -}}
-{{- $jobs := default dict .root.Values.jobs -}}
+{{- $jobs := .root.Values.jobs -}}
 labels:
   {{- merge (include .labels .root | fromYaml) (default dict $jobs.podLabels) (default dict .root.Values.commonLabels) | toYaml | nindent 2 }}
 {{- with $jobs.podAnnotations }}
@@ -40,13 +34,12 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The container fields that all jobs share. The default of `resources` is repeated for --reuse-values. */}}
+{{/* The container fields that all jobs share. */}}
 {{- define "raftdb.jobContainer" -}}
-{{- $resources := dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "256Mi") -}}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 resources:
-  {{- dig "resources" $resources (default dict .Values.jobs) | toYaml | nindent 2 }}
+  {{- toYaml .Values.jobs.resources | nindent 2 }}
 securityContext:
   {{- include "raftdb.securityContext" . | nindent 2 }}
 {{- end }}
@@ -74,7 +67,7 @@ securityContext:
   valueFrom:
     secretKeyRef:
       name: {{ . | quote }}
-      key: {{ ternary (include "raftdb.rootKey" $.root) (default "token" $own.tokenKey) (empty $own.tokenSecret) | quote }}
+      key: {{ ternary $.root.Values.tokens.rootKey (default "token" $own.tokenKey) (empty $own.tokenSecret) | quote }}
       {{- if $.optional }}
       optional: true
       {{- end }}

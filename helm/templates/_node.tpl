@@ -1,7 +1,7 @@
 {{/* The pod template of the nodes. It does not depend on replicaCount, so scaling restarts no pod. */}}
 {{- define "raftdb.nodePod" -}}
 {{- $host := include "raftdb.peersHost" . -}}
-{{- $configFile := default dict .Values.configFile -}}
+{{- $configFile := .Values.configFile -}}
 metadata:
   labels:
     {{- with .Values.podLabels }}
@@ -49,8 +49,8 @@ spec:
         - --log-format=json
         {{- if include "raftdb.tlsSecret" . }}
         - --tls-dir=/etc/raftdb-tls
-        - --tls-mode={{ include "raftdb.tlsMode" . }}
-        - --peer-tls-mode={{ include "raftdb.tlsMode" . }}
+        - --tls-mode={{ .Values.tls.mode }}
+        - --peer-tls-mode={{ .Values.tls.mode }}
         # The authority may sign the certificates of others too: those are no members.
         - --peer-tls-names=*.{{ $host }}
         {{- end }}
@@ -60,7 +60,7 @@ spec:
         {{- if include "raftdb.tokenSecret" . }}
         - --root-token-file=/etc/raftdb-tokens/root-token
         {{- end }}
-        {{- if include "raftdb.keySecret" . }}
+        {{- if .Values.encryption.existingSecret }}
         - --encryption-key-file=/etc/raftdb-keys/keys
         {{- end }}
         {{- range $name, $value := include "raftdb.settings" . | fromYaml }}
@@ -114,7 +114,7 @@ spec:
           mountPath: /etc/raftdb-tokens
           readOnly: true
         {{- end }}
-        {{- if include "raftdb.keySecret" . }}
+        {{- if .Values.encryption.existingSecret }}
         - name: encryption-keys
           mountPath: /etc/raftdb-keys
           readOnly: true
@@ -159,10 +159,10 @@ spec:
         defaultMode: 288
         # The secret may hold tokens for others too.
         items:
-          - key: {{ include "raftdb.rootKey" $ | quote }}
+          - key: {{ $.Values.tokens.rootKey | quote }}
             path: root-token
     {{- end }}
-    {{- with include "raftdb.keySecret" . }}
+    {{- with .Values.encryption.existingSecret }}
     - name: encryption-keys
       secret:
         secretName: {{ quote . }}

@@ -10,7 +10,7 @@
 {{- end }}
 
 {{- define "raftdb.checkTlsSecretName" -}}
-{{- with (default dict .Values.tls).secretName }}
+{{- with .Values.tls.secretName }}
 {{- if not (include "raftdb.tlsSecret" $) }}
 {{- fail "tls.secretName needs secure=true or tls.certificate.enabled=true: for your own certificate, use tls.existingSecret" }}
 {{- end }}

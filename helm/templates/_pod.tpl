@@ -28,7 +28,7 @@ values name one.
 {{- $hosts = append $hosts .host }}
 {{- end }}
 {{- end }}
-{{- if include "raftdb.hasRoute" . }}
+{{- if .Values.httpRoute.enabled }}
 {{- $hosts = concat $hosts (default list .Values.httpRoute.hostnames) }}
 {{- end }}
 {{- with $hosts }}
@@ -53,7 +53,6 @@ values name one.
 - name: RAFTDB_DATA_DIR
   value: /var/lib/raftdb/data
 {{- end }}
-{{- if not (include "raftdb.lacksRaftctl" .) }}
 # For `kubectl exec POD -- raftctl`. The pod's own name is in /etc/hosts and in the certificate.
 - name: RAFTDB_ENDPOINTS
   value: {{ include "raftdb.scheme" . }}://$(POD_NAME).{{ include "raftdb.peersHost" . }}:{{ .Values.ports.http }}
@@ -61,7 +60,6 @@ values name one.
 {{- if include "raftdb.tokenSecret" . }}
 - name: RAFTDB_TOKEN_FILE
   value: /etc/raftdb-tokens/root-token
-{{- end }}
 {{- end }}
 {{- $heap := include "raftdb.heapMib" . }}
 {{- if or $heap .Values.nodeOptions }}
@@ -74,11 +72,8 @@ values name one.
     secretKeyRef:
       name: {{ .Values.postgres.existingSecret | quote }}
       key: {{ .Values.postgres.urlKey | quote }}
-{{- /* Its absence tells raftdb.checkDowngrade that the nodes already use `raftdb_POD`. */}}
-{{- if not (include "raftdb.imageIsBefore" (list . "0.4.0")) }}
-- name: {{ include "raftdb.preferredSchemaVariable" . }}
+- name: RAFTDB_POSTGRES_SCHEMA_PREFERRED_SERVICE_HOST
   value: {{ include "raftdb.preferredSchema" . | quote }}
-{{- end }}
 {{- with .Values.postgres.passwordKey }}
 - name: RAFTDB_POSTGRES_PASSWORD
   valueFrom:

@@ -1,4 +1,4 @@
-{{/* Encrypted backups and `restoring`. After `--reuse-values` from an earlier chart, their values are missing. */}}
+{{/* Encrypted backups and `restoring`. */}}
 
 {{/* The selector of the services for clients. While `restoring` it matches no pod, which clients treat as an outage. */}}
 {{- define "raftdb.clientSelector" -}}
@@ -32,7 +32,7 @@ raftdb/closed-for: restoring
 
 {{/* These are not patterns in values.schema.json, because Helm prints a value that fails one, and it may be a private key. */}}
 {{- define "raftdb.checkEncryption" -}}
-{{- $backup := default dict .Values.backup }}
+{{- $backup := .Values.backup }}
 {{- range $index, $recipient := $backup.recipients }}
 {{- if contains "AGE-SECRET-KEY-" (upper $recipient) }}
 {{- fail (printf "backup.recipients[%d] is a private key: use the public key, which `age-keygen -y FILE` prints" $index) }}
@@ -45,8 +45,5 @@ raftdb/closed-for: restoring
 {{- end }}
 {{- if not (regexMatch "^[a-z0-9.-]*$" (default "" $backup.identitySecret)) }}
 {{- fail "backup.identitySecret must be the name of a secret, not the private key itself" }}
-{{- end }}
-{{- if and $backup.enabled (or $backup.recipients $backup.identitySecret) (include "raftdb.imageIsBefore" (list . "0.6.0")) }}
-{{- fail (printf "image.tag is %s, but backup.recipients and backup.identitySecret need 0.6.0: upgrade the image first" .Values.image.tag) }}
 {{- end }}
 {{- end }}

@@ -1,9 +1,9 @@
-{{/* What `secure`, `issuers` and `access` add. After `--reuse-values` from an earlier chart, all three can be missing. */}}
+{{/* What `secure`, `issuers` and `access` add. */}}
 
 {{/* Not empty if the chart's hook makes the certificate. */}}
 {{- define "raftdb.generatesTls" -}}
-{{- $tls := default dict .Values.tls }}
-{{- if and .Values.secure (not $tls.existingSecret) (not (dig "certificate" "enabled" false $tls)) }}true{{ end }}
+{{- $tls := .Values.tls }}
+{{- if and .Values.secure (not $tls.existingSecret) (not $tls.certificate.enabled) }}true{{ end }}
 {{- end }}
 
 {{/* The name of the generated CA's secret, and of the ConfigMap with its certificate. */}}
@@ -100,9 +100,6 @@ own wave it would keep the sync from finishing, and so block the next one: only 
 {{- $issuers := default dict .Values.issuers }}
 {{- if and (not .Values.secure) (or .Values.access $issuers) }}
 {{- fail "access and issuers need secure=true, which keeps your own tls and tokens values" }}
-{{- end }}
-{{- if and .Values.secure (include "raftdb.imageIsBefore" (list . "0.4.0")) }}
-{{- fail (printf "image.tag is %s, but secure needs 0.4.0: upgrade the image first" .Values.image.tag) }}
 {{- end }}
 {{- if and .Values.secure (or (hasKey $issuers "kubernetes") (hasKey .Values.settings "jwt-issuers")) }}
 {{- fail "secure configures the issuer kubernetes: put others into issuers, under other names" }}

@@ -5,7 +5,7 @@ the defaults are strings, which tells them from the same number in the values.
 */}}
 {{- define "raftdb.podIds" -}}
 {{- $context := .Values.podSecurityContext }}
-{{- $assigned := toString (dig "assignedByPlatform" "auto" $context) }}
+{{- $assigned := toString $context.assignedByPlatform }}
 {{- $ids := ternary dict (pick $context "runAsUser" "runAsGroup" "fsGroup") (eq $assigned "true") }}
 {{- if and (eq $assigned "auto") (contains "/charts/" .Template.BasePath) (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
 {{- $nodes := (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftdb.fullname" .)) }}

@@ -28,7 +28,7 @@ spec:
           args:
             - --timeout=4m
             - {{ printf "--tokens=%s" (include "raftdb.accessTokens" .) | quote }}
-            {{- if eq (include "raftdb.tlsMode" .) "require" }}
+            {{- if eq .Values.tls.mode "require" }}
             - --require
             {{- end }}
           {{- include "raftdb.jobContainer" . | nindent 10 }}

@@ -1,6 +1,6 @@
 {{- with .Values.backup }}
 {{- if .enabled }}
-{{- $s3 := default dict .s3 }}
+{{- $s3 := .s3 }}
 {{- $wave := include "raftdb.afterAccess" $ | fromYaml }}
 apiVersion: batch/v1
 kind: CronJob

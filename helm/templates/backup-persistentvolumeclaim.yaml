@@ -18,7 +18,7 @@ spec:
 {{- end }}
 
 {{- with .Values.backup }}
-{{- if and .enabled (not .existingClaim) (not (default dict .s3).url) }}
+{{- if and .enabled (not .existingClaim) (not .s3.url) }}
 {{- $name := include "raftdb.fullname" $ }}
 {{- $wave := include "raftdb.afterAccess" $ | fromYaml }}
 {{- /* The backups outlive the release, and a switch to S3. Argo CD ignores Helm's policy when it prunes. */}}

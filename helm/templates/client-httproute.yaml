@@ -1,4 +1,4 @@
-{{- if include "raftdb.hasRoute" . }}
+{{- if .Values.httpRoute.enabled }}
 {{- include "raftdb.checkRoute" . }}
 {{- $name := include "raftdb.fullname" . }}
 {{- $service := printf "%s-gateway" $name }}
@@ -38,7 +38,7 @@ spec:
             type: PathPrefix
             value: {{ . | quote }}
         {{- end }}
-      {{- with dig "requestTimeout" "0s" $route }}
+      {{- with $route.requestTimeout }}
       timeouts:
         request: {{ . | quote }}
       {{- end }}

@@ -3,9 +3,6 @@
 {{- if include "raftdb.ingressNeedsTls" . }}
 {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
 {{- end }}
-{{- with include "raftdb.hostsOpenedByValues" . }}
-{{- $_ := set $annotations "raftdb/opened-by-values" . }}
-{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 {{ include "raftdb.metadata" (dict "root" . "name" (include "raftdb.fullname" .) "annotations" $annotations) }}

@@ -1,4 +1,4 @@
-{{- if dig "certificate" "enabled" false (default dict .Values.tls) }}
+{{- if .Values.tls.certificate.enabled }}
 {{- include "raftdb.checkCertificateSecret" . }}
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -7,7 +7,7 @@ spec:
   secretName: {{ include "raftdb.tlsSecret" . | quote }}
   issuerRef:
     name: {{ .Values.tls.certificate.issuerName | quote }}
-    kind: {{ default "Issuer" .Values.tls.certificate.issuerKind }}
+    kind: {{ .Values.tls.certificate.issuerKind }}
   privateKey:
     algorithm: ECDSA
     rotationPolicy: Always

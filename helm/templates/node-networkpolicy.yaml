@@ -35,7 +35,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "raftdb.testLabels" $ | nindent 14 }}
-        {{- if dig "enabled" false (default dict $.Values.backup) }}
+        {{- if $.Values.backup.enabled }}
         - podSelector:
             matchLabels:
               {{- include "raftdb.backupLabels" $ | nindent 14 }}

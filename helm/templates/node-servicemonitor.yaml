@@ -20,7 +20,7 @@ spec:
       authorization:
         credentials:
           name: {{ . | quote }}
-          key: {{ default "token" $.Values.metrics.serviceMonitor.tokenKey | quote }}
+          key: {{ $.Values.metrics.serviceMonitor.tokenKey | quote }}
       {{- end }}
       {{- if eq (include "raftdb.steadyScheme" .) "https" }}
       scheme: https

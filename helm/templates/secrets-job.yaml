@@ -1,4 +1,4 @@
-{{- $generatesToken := and .Values.secure (not (default dict .Values.tokens).existingSecret) }}
+{{- $generatesToken := and .Values.secure (not .Values.tokens.existingSecret) }}
 {{- if or $generatesToken (include "raftdb.generatesTls" .) }}
 {{- $name := printf "%s-secrets" (include "raftdb.fullname" .) }}
 {{- /* NAME-secrets is a likely name for the account of a secrets operator, and Argo CD cannot run the checks below. */}}
@@ -13,7 +13,7 @@
 {{- $_ := set $plan "url" (printf "https://kubernetes.default.svc/api/v1/namespaces/%s" .Release.Namespace) }}
 {{- $objects := list }}
 {{- if $generatesToken }}
-{{- $_ = set $plan "token" (dict "secret" (include "raftdb.tokenSecret" .) "key" (include "raftdb.rootKey" .)) }}
+{{- $_ = set $plan "token" (dict "secret" (include "raftdb.tokenSecret" .) "key" .Values.tokens.rootKey) }}
 {{- $objects = append $objects $plan.token.secret }}
 {{- end }}
 {{- if include "raftdb.generatesTls" . }}

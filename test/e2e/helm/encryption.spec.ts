@@ -33,9 +33,8 @@ describeWithHelm('encryption at rest', () => {
     expect(pathsOf(objects).join()).toMatch(/^(?!.*erase).*\/increment/);
   });
 
-  it('refuses plain backups, an older image, and a key in place of the name without showing it', () => {
+  it('refuses plain backups, and a key in place of the name without showing it', () => {
     expect(refusal({ ...set, 'backup.enabled': true })).toContain('add a public key to backup.recipients');
-    expect(refusal({ ...set, 'image.tag': '0.7.0' })).toContain('needs 0.8.0');
     expect(refusal({ 'encryption.existingSecret': 'ab'.repeat(32) })).toMatch(/^(?![^]*abab)[^]*not the key itself/);
   });
 });

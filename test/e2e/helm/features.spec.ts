@@ -68,12 +68,6 @@ describeWithHelm('the optional features of the nodes', () => {
     expect(renderNotes()).toContain(' http://localhost:8091/ui');
     expect(renderNotes({ variant: 'tls' })).toContain(' https://localhost:8091/ui');
     expect(renderNotes(shared)).not.toContain('/ui');
-    expect(renderNotes({ set: { 'image.tag': '0.2.0' } })).not.toContain('/ui');
-  });
-
-  it('give an earlier image no flag that would stop it', () => {
-    expect(nodeOf({ set: { 'image.tag': '0.2.0', 'ui.enabled': false } }).args).toEqual(nodeOf().args);
-    expect(refusal({ 'image.tag': '0.2.0', 'requestLog.mode': 'all' })).toContain('upgrade the image first');
   });
 
   it('refuse an override for a range of addresses, which would stop the nodes', () => {

@@ -48,16 +48,7 @@ describeWithHelm('the guard', () => {
 });
 
 describeWithHelm('the jobs', () => {
-  it('have raftctl although the nodes run a release without it', () => {
-    const objects = render({ set: { 'image.tag': '0.1.0' } });
-    const [node] = one(objects, 'StatefulSet').spec.template.spec.containers;
-    expect(node.image).toBe('raftdb:0.1.0');
-    // That release refuses variables that it does not know.
-    expect(node.env.map(({ name }) => name)).not.toContain('RAFTDB_ENDPOINTS');
-    expect(one(objects, 'Pod').spec.containers[0].image).toBe(one(render(), 'Pod').spec.containers[0].image);
-  });
-
-  it('accept a tag of null, as earlier charts did', () => {
+  it('accept a tag of null', () => {
     expect(render({ set: { 'image.tag': 'null' } })).toEqual(render());
   });
 

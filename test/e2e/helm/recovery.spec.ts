@@ -32,9 +32,9 @@ function runJob(set: NonNullable<Values['set']>, variables: Readonly<Record<stri
 }
 
 describeWithHelm('the backup job', () => {
-  it('uses only flags of earlier images by default, also if the newer values are missing', () => {
+  it('passes no optional flag by default, also if the optional values are null', () => {
     const missing = { 'backup.recipients': 'null', 'backup.identitySecret': 'null', restoring: 'null' };
-    for (const set of [plain, { ...plain, ...missing, 'image.tag': '0.5.0' }]) {
+    for (const set of [plain, { ...plain, ...missing }]) {
       expect(runJob(set)).toEqual(backUp);
       expect(runJob(set, { RESTORE: 'latest' })).toEqual(restoreAll);
     }
@@ -89,10 +89,6 @@ describeWithHelm('the backup job', () => {
     const message = refusal({ ...plain, [path]: value });
     expect(message).toContain(reason);
     expect(message).not.toMatch(/zzzz/i);
-  });
-
-  it('refuses to encrypt with a release that cannot', () => {
-    expect(refusal({ ...encrypted, 'image.tag': '0.5.0' })).toContain('need 0.6.0');
   });
 });
 

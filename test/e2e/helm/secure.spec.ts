@@ -94,7 +94,6 @@ describeWithHelm('with secure', () => {
     [{ 'issuers.sso.url': 'sso.example.com', 'issuers.sso.clientId': 'a' }, 'https://'],
     [{ 'access[0].admin': true }, 'either a serviceAccount'],
     [{ 'access[0].issuer': 'sso', 'access[0].group': 'a' }, 'not in issuers'],
-    [{ 'image.tag': '0.3.0' }, 'needs 0.4.0'],
     [{ 'tls.secretName': 'a', 'ingress.tls[0].secretName': 'a' }, 'has another purpose'],
     [{ 'tls.secretName': 'raftdb-ca' }, 'has another purpose'],
     [{ secure: false, 'tls.secretName': 'a' }, 'use tls.existingSecret'],

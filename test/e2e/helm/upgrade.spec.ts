@@ -26,7 +26,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
+describeWithHelm('a release of chart 0.8.0 that is upgraded', () => {
   it('keeps what Kubernetes cannot change, and with it its nodes and their data', () => {
     const { metadata, spec } = one(render(), 'StatefulSet');
     const labels = {
@@ -45,52 +45,32 @@ describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
     expect(spec.template.spec.containers[0].args.at(-1)).toBe('/var/lib/raftdb/data');
   });
 
-  it('can be upgraded with --reuse-values, which knows no newer value', () => {
-    const golden = readFileSync(new URL('golden/0.1.0-values.yaml', import.meta.url), 'utf8');
-    const reusing = chartWith('reused', 'values.yaml', () => golden);
-    // These ask for newer values.
-    const older = variants.filter((variant) => !['backup', 'certificate', 's3', 'tokens'].includes(variant));
-    for (const variant of older) {
+  it('renders the same with --reuse-values, which knows no newer value', () => {
+    const golden = readFileSync(new URL('golden/0.8.0-values.yaml', import.meta.url), 'utf8');
+    // The comment keeps the copy different while the chart has no newer value.
+    const reusing = chartWith('reused', 'values.yaml', () => `# Chart 0.8.0\n${golden}`);
+    for (const variant of variants) {
       expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
     }
-    const monitored = { 'metrics.serviceMonitor.enabled': true, 'metrics.serviceMonitor.tokenSecret': 'prometheus' };
-    const certificate = { 'tls.certificate.enabled': true, 'tls.certificate.issuerName': 'ca' };
-    const set = { ...certificate, ...monitored, 'tokens.existingSecret': 'tokens' };
-    expect(render({ set, folder: reusing })).toEqual(render({ set }));
-    expect(refusal({ 'backup.enabled': true }, reusing)).toContain('pass your values with --values');
   });
 
-  it('goes on to let out everything where its Ingress does, until paths are named', () => {
-    const lookup = '(lookup "networking.k8s.io/v1" "Ingress" .Release.Namespace (include "raftdb.fullname" .))';
-    const rule = '(dict "host" "a.example.com" "http" (dict "paths" (list (dict "path" "/"))))';
-    const present = `(dict "spec" (dict "rules" (list ${rule})))`;
-    const beside = chartWith('beside', 'templates/_ingress.tpl', (text) => text.replace(lookup, present));
-    const hosts = { 'ingress.hosts[0].host': 'a.example.com', 'ingress.hosts[1].host': 'b.example.com' };
-    const set = { 'ingress.enabled': true, ...hosts };
-    expect(pathsOf(render({ folder: beside, set }))).toEqual(['a.example.com /', 'b.example.com /key']);
-    const named = { ...set, 'ingress.paths[0]': '/key' };
-    expect(pathsOf(render({ folder: beside, set: named }))).toEqual(['a.example.com /key', 'b.example.com /key']);
+  // Helm stores reused defaults with the release, so they pass from one such upgrade to the next.
+  it('is refused if --reuse-values has kept the defaults of an older chart', () => {
+    const reusing = chartWith('older', 'values.yaml', (text) => text.replace(/^encryption:\n( .*\n)+/m, ''));
+    expect(refusal({}, reusing)).toContain("missing property 'encryption'");
+  });
+
+  it.each(['guard.enabled', 'tls.mode', 'tokens.rootKey', 'ui.enabled'])('is refused if %s is null', (path) => {
+    expect(refusal({ [path]: 'null' })).toContain(`missing property '${path.replace(/.*\./, '')}'`);
   });
 });
 
 describeWithHelm('the path / of an Ingress', () => {
-  it.each(['ingress.paths[0]', 'ingress.hosts[0].paths[0]'])('closes when %s is deleted from the values', (path) => {
-    const set = { 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' };
-    const deployed = JSON.stringify(one(render({ set: { ...set, [path]: '/' } }), 'Ingress'));
-    const folder = chartWith(path.replace(/\W/g, ''), 'templates/_ingress.tpl', (text) =>
-      text.replace(/\(lookup .*\)/, `(fromJson ${JSON.stringify(deployed)})`),
-    );
-    expect(pathsOf(render({ folder, set }))).toEqual(['a.example.com /key']);
-  });
-});
+  const set = { 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' };
 
-describeWithHelm('a release of chart 0.2.0 that is upgraded', () => {
-  it('renders the same with --reuse-values', () => {
-    const golden = readFileSync(new URL('golden/0.2.0-values.yaml', import.meta.url), 'utf8');
-    const reusing = chartWith('reused-0.2.0', 'values.yaml', () => golden);
-    for (const variant of variants) {
-      expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
-    }
+  it.each(['ingress.paths[0]', 'ingress.hosts[0].paths[0]'])('is open only while %s names it', (path) => {
+    expect(pathsOf(render({ set: { ...set, [path]: '/' } }))).toEqual(['a.example.com /']);
+    expect(pathsOf(render({ set }))).toEqual(['a.example.com /key']);
   });
 });
 
