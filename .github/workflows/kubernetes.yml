@@ -14,8 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Version 0.7.0, from which the suite upgrades.
-  PREVIOUS_COMMIT: 9160f6f338dfdc8f682f03d4a74f17e9f1393200
+  # Version 0.8.0, from which the suite upgrades.
+  PREVIOUS_COMMIT: bc03780424fa8d840eae5877a3ac6ca353b3420b
 
 jobs:
   kind:
