@@ -26,7 +26,7 @@ export const upgrade: Scenario = {
     const previousLevel = await shell.run(level);
     await steps.planned('collect the values; upgrade from the previous release', async () => {
       await shell.run(
-        ...manual('upgrades#Collect the values of a Helm release'),
+        ...manual('kubernetes-operations#Collect the values of a release'),
         `mv deployed-values.yaml ${valuesFile}`,
       );
       await change(shell, { image: { tag: shell.env.TAG } });
