@@ -72,6 +72,7 @@ values name one.
     secretKeyRef:
       name: {{ .Values.postgres.existingSecret | quote }}
       key: {{ .Values.postgres.urlKey | quote }}
+{{- /* Nodes read this name as --postgres-schema-preferred. */}}
 - name: RAFTDB_POSTGRES_SCHEMA_PREFERRED_SERVICE_HOST
   value: {{ include "raftdb.preferredSchema" . | quote }}
 {{- with .Values.postgres.passwordKey }}
