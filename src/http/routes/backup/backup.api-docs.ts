@@ -75,7 +75,7 @@ export function ApiRestore(): MethodDecorator {
     ApiOperation({
       summary: 'Restore a backup, replacing all keys',
       description:
-        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is `bump-revision` above that of the store and of the backup. Tokens stay as they are.',
+        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is `bump-revision` above that of the store and of the backup. Tokens stay as they are. A restore only has to begin before its expiry. It can then finish for as long as it never stalls for ten minutes and no other restore begins.',
     }),
     ApiConsumes('application/octet-stream'),
     ApiBody({

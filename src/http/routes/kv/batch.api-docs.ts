@@ -101,7 +101,7 @@ export function ApiRunBatch(): MethodDecorator {
     ApiOperation({
       summary: 'Run independent operations',
       description:
-        'Applies the writes in order, each in a revision of its own, and then serves the reads. Each operation succeeds or fails alone.',
+        'Applies the writes in order, each in a revision of its own, and then serves the reads. Each operation succeeds or fails alone. Batches above 16 KiB that wait for a future `min-revision` may fill a quarter of `http-request-bytes-max`. The reads of further ones get 503 `OVERLOADED`.',
     }),
     ApiBody({ required: true, schema: schemaRef(batchSchema) }),
     ApiJsonResponse('The result of each operation.', resultsSchema),

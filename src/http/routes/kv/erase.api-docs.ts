@@ -25,7 +25,8 @@ export function ApiErase(): MethodDecorator {
       summary: 'Erase the earlier values of a key',
       description:
         'Needs an admin. The current value stays. The history of **all** keys then begins at the last change of this ' +
-        'one. `GET /cluster/warnings` shows which members have removed the values from their storage.',
+        'one. `GET /cluster/warnings` shows which members have removed the values from their storage. The retry ' +
+        'of a transaction that has read the key gets `"results": null`.',
     }),
     ApiPath('db/password'),
     ApiOption('key', 'The key, if the path is just `/erase/`. For keys that a proxy would change in a path.', {

@@ -36,7 +36,15 @@ export const incrementedSchema = z
 /** `POST /increment/{path}`. */
 export function ApiIncrement(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Increment a key', description: incrementDescription }),
+    ApiOperation({
+      summary: 'Increment a key',
+      description:
+        `${incrementDescription} The bounds are included, and are at most ±(2^53 − 1). A sum is never rounded or clamped, ` +
+        'and `OUT_OF_RANGE` has the current `value`.\n\n' +
+        'A key whose TTL or lease has ended counts as missing, even if the store has not deleted it yet. The increment ' +
+        'then overwrites it, so watchers see no deletion, and its `version` keeps rising. The exception is a ' +
+        'transaction with a condition on that key: it adds to the value that it has tested.',
+    }),
     ApiPath('visits'),
     ...Object.entries(amounts).map(([name, description]) => ApiOption(name, description, { type: 'integer' })),
     ApiJsonResponse('Incremented.', incrementedSchema),

@@ -88,7 +88,7 @@ export function ApiListKeys(): MethodDecorator {
     ApiOption('prefix', 'Only keys with this prefix. Default: all keys.', { type: 'string' }),
     ApiOption(
       'delimiter',
-      'Lists one level. Keys that contain this after the prefix, such as `/`, are grouped into folders, which are returned as `prefixes`.',
+      'Lists one level. Keys that contain this after the prefix, such as `/`, are grouped into folders, which are returned as `prefixes`. It can be any string, but a transaction takes none. The key `a/` is inside the folder `a/`, and a folder takes no longer to list if it has many keys.',
       { type: 'string' },
     ),
     ApiOption('limit', `Maximum number of keys and folders per page. Default: ${LIST_LIMIT_DEFAULT}.`, {
@@ -96,16 +96,19 @@ export function ApiListKeys(): MethodDecorator {
       minimum: 1,
       maximum: LIST_LIMIT_MAX,
     }),
-    ApiOption('after', 'Only keys after this key or folder.', { type: 'string' }),
+    ApiOption('after', 'Only keys after this key, or after all keys of this folder.', { type: 'string' }),
     ApiOption('keysOnly', 'Omits the values.'),
     ApiOption(
       'countOnly',
       'Returns only the number of keys. Cannot be combined with `limit`, `after`, `delimiter` or `keysOnly`.',
     ),
-    ApiOption('markExpiring', 'Adds `expiring` to the keys with a lease or TTL, also at a past `revision`.'),
+    ApiOption(
+      'markExpiring',
+      'Adds `expiring` to the keys with a lease or TTL, also at a past `revision`, where a listing has neither `lease` nor `remainingMs`.',
+    ),
     ApiOption(
       'deleted',
-      'Returns `deletions`: the deleted permanent keys that the history still has. A page can be empty although more follow. Cannot be combined with `revision`, `delimiter` or `countOnly`.',
+      'Returns `deletions`: the permanent keys that were deleted and not created again, as far as the history reaches. A page can be empty although more follow. Cannot be combined with `revision`, `delimiter` or `countOnly`.',
     ),
     ApiRevision('Pass the `revision` of the first page with later pages for a consistent listing.'),
     ApiRead(),
@@ -163,10 +166,16 @@ export function ApiPutKey(): MethodDecorator {
     }),
     // With a further type for `raw`, generated clients would not encode the body.
     ApiBody({ required: true, schema: schemaRef(valueSchema) }),
-    ApiOption('raw', `Stores the body as it is: UTF-8 as a string, and anything else or \`${BINARY_TYPE}\` as bytes.`),
+    ApiOption(
+      'raw',
+      `Stores the body as it is: UTF-8 as a string, and anything else or \`${BINARY_TYPE}\` as bytes. A text is stored as bytes too if the quotes and escapes of a JSON string would take it over the size limit.`,
+    ),
     ApiJsonResponse('Written.', writtenSchema, tagged),
     ApiLifetime(),
-    ApiOption('keepTtl', keepTtlDescription),
+    ApiOption(
+      'keepTtl',
+      `${keepTtlDescription} Keeping the lease of another client needs no permission for that lease. If the lease has just expired, the write fails with \`LEASE_NOT_FOUND\`.`,
+    ),
     ApiWriteOneKey([...valueProblems, 'LEASE_NOT_FOUND']),
   );
 }
@@ -183,9 +192,13 @@ export function ApiDeleteKey(): MethodDecorator {
 function ApiReadOneKey(): MethodDecorator {
   return applyDecorators(
     ApiPath(),
-    ApiOption('key', 'The key, if the path is just `/key/`. For `.` and `..`, which browsers remove from paths.', {
-      type: 'string',
-    }),
+    ApiOption(
+      'key',
+      'The key, if the path is just `/key/`. For `.` and `..`, which browsers and proxies remove from paths. Write such keys in a transaction.',
+      {
+        type: 'string',
+      },
+    ),
     ApiOption('meta', 'Returns the key, value and revisions. Cannot be combined with `raw`.'),
     ApiOption(
       'raw',

@@ -59,7 +59,7 @@ export function ApiShowLease(): MethodDecorator {
 /** `GET /lease`. */
 export function ApiListLeases(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'List leases' }),
+    ApiOperation({ summary: 'List leases', description: 'Needs an admin.' }),
     ApiOption('limit', `Maximum number of leases per page. Default: ${LEASES_PER_PAGE_MAX}.`, {
       type: 'integer',
       minimum: 1,

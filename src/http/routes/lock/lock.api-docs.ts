@@ -31,7 +31,7 @@ export function ApiAcquireLock(): MethodDecorator {
     ApiOperation({
       summary: 'Acquire a lock',
       description:
-        "Waiters acquire the lock in order of arrival. A request with the holder's lease returns the same lock. Beyond `client-lock-waits-max`, a new request that would have to wait gets 429.",
+        "Waiters acquire the lock in order of arrival. A request with the holder's lease returns the same lock. Beyond `client-lock-waits-max`, a new request that would have to wait gets 429. A request that has joined the queue keeps waiting after its `Raftdb-Expiry`.",
     }),
     ApiLockName(),
     ApiBody({ required: true, schema: schemaRef(lockBodySchema) }),
@@ -68,7 +68,11 @@ export function ApiShowLock(): MethodDecorator {
 /** `DELETE /lock/{path}`. */
 export function ApiReleaseLock(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Release a lock', description: 'The next waiter acquires it.' }),
+    ApiOperation({
+      summary: 'Release a lock',
+      description:
+        'The next waiter acquires it. If the lock was acquired with a `ttl`, this revokes its lease and deletes the keys of that lease, so it needs write permission for them. Releasing a second lock that was acquired with that lease leaves the lease and the first lock in place.',
+    }),
     ApiLockName(),
     QueryParameter({
       name: 'fence',
