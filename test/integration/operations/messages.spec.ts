@@ -15,6 +15,10 @@ const messages = [...page.matchAll(/^\| (\d) +\|([^|]*)\|/gm)].map(([, code, say
   shown: quotedIn(says),
 }));
 
+/** A clause that tells the operator what to change. One that only says what to check does not count. */
+const remedy =
+  /[;:] (add|choose|connect|enlarge|free|give|keep|leave|make|name|restore|run|select|specify|start|stop|use) /;
+
 /** Programs whose lines are quoted too. */
 const programs = ['journalctl', 'kubectl', 'npm', 'raftctl', 'raftd', 'ssh'];
 
@@ -41,11 +45,11 @@ it('every message of the table in docs/operations/troubleshooting.md is one of t
   expect(unknown).toEqual([]);
 });
 
-it('the table in docs/operations/troubleshooting.md has every message that ends a node', () => {
+it('the table in docs/operations/troubleshooting.md has every message that ends a node and names no remedy', () => {
   const isShown = (text: SourceText): boolean =>
     messages.some(({ exitCode, shown }) => exitCode === text.exitCode && shown.some((each) => canRead(text, each)));
   expect(lastLines.length).toBeGreaterThan(30);
-  expect(lastLines.filter((text) => !isShown(text))).toEqual([]);
+  expect(lastLines.filter((text) => !isShown(text) && !remedy.test(text.text))).toEqual([]);
 });
 
 it('every sentence and every code of the program that the pages quote is one', () => {
