@@ -36,12 +36,8 @@ describe('this build', () => {
     current = await publicNames();
   });
 
-  // 0.1.0 recorded no names. The node above starts with its flags.
-  it.each(versions.filter((version) => version !== '0.1.0'))(
-    'keeps the flags, variables, exports and chart values of %s',
-    (version) => {
-      const recorded = readFileSync(`${folder}${version}/names.txt`, 'utf8').trimEnd().split('\n');
-      expect(incompatibilities(recorded, current, 'names')).toEqual([]);
-    },
-  );
+  it.each(versions)('keeps the flags, variables, exports and chart values of %s', (version) => {
+    const recorded = readFileSync(`${folder}${version}/names.txt`, 'utf8').trimEnd().split('\n');
+    expect(incompatibilities(recorded, current, 'names')).toEqual([]);
+  });
 });
