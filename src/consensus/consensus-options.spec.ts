@@ -11,13 +11,3 @@ it('members that draw differently take their snapshots at different entries, by 
     [750, 3000, 93.75],
   ]);
 });
-
-it('only an encrypted node on Postgres needs a snapshot that names it', () => {
-  const namesNode = (storage: 'sqlite' | 'postgres', isEncrypted: boolean): boolean | undefined =>
-    loopLimits({ ...defaultSettings(), storage }, 0, isEncrypted).snapshot.namesNode;
-  expect([namesNode('postgres', true), namesNode('postgres', false), namesNode('sqlite', true)]).toEqual([
-    true,
-    false,
-    false,
-  ]);
-});

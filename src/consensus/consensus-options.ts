@@ -75,7 +75,7 @@ export function commandRules(
  * @param earliness - From 0 to 1, each node another one: members apply the same entries at the same time, and those that also took
  *   their snapshots at the same time would leave no majority that is not busy with one.
  */
-export function loopLimits(settings: ConsensusSettings, earliness: number, isEncrypted = false): LoopLimits {
+export function loopLimits(settings: ConsensusSettings, earliness: number): LoopLimits {
   const part = 1 - snapshotEarlyPart * earliness;
   const drawn = (limit: number): number => Math.ceil(limit * part);
   return {
@@ -92,8 +92,6 @@ export function loopLimits(settings: ConsensusSettings, earliness: number, isEnc
       historyPart: snapshotHistoryPart * part,
       keepEntries: settings.logKeepEntries,
       logBytesMax: settings.logBytesMax,
-      // Version 0.7.0 cannot search an encrypted log. Without such a snapshot, its `chooseSchema` would start the node empty elsewhere.
-      namesNode: isEncrypted && settings.storage === 'postgres',
     },
   };
 }

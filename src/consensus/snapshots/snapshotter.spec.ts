@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { SimStateMachine } from '../../../test/tools/simulation/sim-state-machine.js';
 import { leadingNode } from '../../../test/support/consensus/leading-node.js';
-import { configurationEntry, durableState, electionTicks, members } from '../../../test/support/raft/raft-builders.js';
+import { durableState, electionTicks, members } from '../../../test/support/raft/raft-builders.js';
 import type { TestNode } from '../../../test/support/raft/raft-node.js';
 import type { DurableState } from '../../raft/index.js';
 import { encodeCommand, idempotencyLimits } from '../../state-machine/index.js';
@@ -92,16 +92,6 @@ describe('a snapshot', () => {
     expect([pass(0), pass(0)]).toEqual([[10], []]);
     finish();
     expect(compacted).toEqual([6]);
-  });
-
-  it('is due once if one must name the node', () => {
-    const entries = [configurationEntry(1, 1, members('a'))];
-    setUp(durableState({ configuration: members('b'), entries }), { namesNode: true });
-    applyUpTo(3);
-    expect(pass(0)).toEqual([3]);
-    finish();
-    applyUpTo(4);
-    expect(pass(0)).toEqual([]);
   });
 
   it('is due by bytes', () => {
