@@ -8,7 +8,7 @@ export interface ProbeResult {
   readonly degraded: boolean;
 }
 
-/** A parameter of `Accept` that asks for heartbeats on a watch. Older nodes would refuse a query parameter, or the preflight of a header. */
+/** A parameter of `Accept` that asks for heartbeats on a watch. */
 export const heartbeatParameter = 'heartbeat=true';
 
 /** The response header that confirms heartbeats. Its value is their interval in milliseconds. */

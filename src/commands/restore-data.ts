@@ -16,7 +16,7 @@ import { writeSnapshot } from '../consensus/snapshots/write-snapshot.js';
 import { runOffline, withStores } from './offline.js';
 import { sizeText } from '../lib/size-text.js';
 import type { StoredLog } from '../ports/log-store.port.js';
-import { encodeCommand, handleResult, KeyValueStore } from '../state-machine/index.js';
+import { encodeCommand, handleResult, KeyValueStore, levelMax } from '../state-machine/index.js';
 import type { Command, RestoreCommand, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 import { StorageError } from '../storage/errors/storage.errors.js';
 
@@ -71,9 +71,6 @@ async function readBackup(
   };
   const applyAll = (commands: Iterable<RestoreCommand>): void => {
     for (const command of commands) {
-      if (store.level < steps.level) {
-        apply({ kind: 'level', level: steps.level, revisionBump: 0 }, { levelRaised: () => undefined });
-      }
       apply(command, {
         staged: () => undefined,
         written: () => undefined,
@@ -83,6 +80,7 @@ async function readBackup(
       });
     }
   };
+  apply({ kind: 'level', level: levelMax, revisionBump: 0 }, { levelRaised: () => undefined });
   try {
     for await (const piece of createReadStream(file)) {
       applyAll(steps.add(piece as Buffer));

@@ -30,7 +30,6 @@ export class Enrollment {
   private readonly greeted = new Deferred<void>();
   /** From clusters that list the id of this node while it has no cluster. */
   private readonly greetings: ForeignGreeting[] = [];
-  private bootstrapMs: number | null = null;
 
   constructor(
     @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
@@ -47,11 +46,6 @@ export class Enrollment {
         this.greeted.resolve();
       }
     });
-  }
-
-  /** When this process bootstrapped the cluster, alone or with others, by `performance.now()`; null if it did not. */
-  get bootstrappedAtMs(): number | null {
-    return this.bootstrapMs;
   }
 
   /**
@@ -84,7 +78,6 @@ export class Enrollment {
     }
     const write = bootstrapWrite(members);
     await this.log.setClusterId(clusterId, write);
-    this.bootstrapMs = performance.now();
     const names = members.map(({ id }) => id).join(', ');
     this.logger.log(`bootstrapped cluster ${clusterId} with ${names}: there were no data in ${this.loader.place}`);
     const durable = { hardState: write.hardState ?? emptyHardState, snapshot: null, entries: write.entries };

@@ -8,7 +8,7 @@ import { AcceptedLinks } from './links/accepted-links.js';
 import type { FrameSocket } from './links/frame-socket.js';
 import { levelOf, versionsAt } from './wire/hello.js';
 import type { ChannelKind } from './wire/hello.js';
-import { encodeMessage, isKnownTo } from './wire/message-codec.js';
+import { encodeMessage } from './wire/message-codec.js';
 import type { DialContext } from './links/peer-channel.js';
 import { PeerClient } from './links/peer-client.js';
 import { PeerDirectory, sameTarget } from './links/peer-directory.js';
@@ -181,10 +181,6 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
   }
 
   private sendBack(link: FrameSocket, message: PeerMessage): void {
-    if (link.peer === null || !isKnownTo(link.peer.versions, message.type)) {
-      this.stats.countDropped('olderPeer');
-      return;
-    }
     const payload = encodeMessage(message);
     if (payload.length > this.options.frameBytesMax) {
       this.stats.countDropped('tooLong');

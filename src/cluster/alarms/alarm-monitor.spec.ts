@@ -90,7 +90,7 @@ describe('the leader', () => {
     down = ['c'];
     older = ['c'];
     await monitor.run(signal);
-    expect(said).toEqual([expect.stringContaining('c (runs a program that is too old: start raftdb 0.2.0 or later)')]);
+    expect(said).toEqual([expect.stringContaining('c (runs a program that is too old: start raftdb 0.8.0 or later)')]);
   });
 
   test('that leads no longer does not take that for the end of it', async () => {

@@ -10,6 +10,8 @@ import { bootstrapClusterId, bootstrapPosition } from '../../consensus/start/boo
 import type { InitialMember } from '../../consensus/start/bootstrap.js';
 import { assert } from '../../lib/assert.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
+import { levelMin } from '../../services/gateway/required-level.js';
+import { levelMax } from '../../state-machine/index.js';
 import { MemberClient } from '../client/member-client.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { emptyNodes, nameOf, nextStep } from './bootstrap-step.js';
@@ -26,6 +28,8 @@ const PAUSE_MS = 250;
  */
 @Injectable()
 export class Bootstrap {
+  /** The highest level that all nodes reported with which this one bootstrapped its cluster; otherwise `levelMin`. */
+  foundersLevel = levelMin;
   private sees: readonly string[] = [];
   /** Set before anything is stored. From then on this node reports itself as a member of that cluster. */
   private initialCluster: { readonly clusterId: string; readonly members: readonly InitialMember[] } | null = null;
@@ -76,7 +80,7 @@ export class Bootstrap {
     const { clusterId, configuration, configurationIndex } = this.raft.status();
     const known = configuration.members.map(initialMemberOf);
     return {
-      ...{ nodeId, instanceId, httpAddr, raftAddr, expect: bootstrapExpect },
+      ...{ nodeId, instanceId, httpAddr, raftAddr, expect: bootstrapExpect, levelMax },
       clusterId: clusterId ?? this.initialCluster?.clusterId ?? null,
       members: known.length > 0 ? known : (this.initialCluster?.members.map(initialMemberOf) ?? []),
       isFounding: known.length > 0 ? configurationIndex === bootstrapPosition.index : this.initialCluster !== null,
@@ -103,6 +107,9 @@ export class Bootstrap {
     const { nodeId: id, instanceId } = identity;
     const { bootstrapExpect: expect } = this.settings;
     const step = nextStep({ own: { id, instanceId }, expect, addressCount: peers.length, reports });
+    if (step.kind === 'found') {
+      this.foundersLevel = reportedLevel(step.founders, reports);
+    }
     return step.kind === 'wait' ? { ...step, reason: [step.reason, ...refusals].join('; ') } : step;
   }
 
@@ -110,6 +117,11 @@ export class Bootstrap {
     this.initialCluster = { clusterId: bootstrapClusterId(members), members };
     await this.enrollment.bootstrap(members);
   }
+}
+
+function reportedLevel(founders: readonly InitialMember[], reports: readonly PeerReport[]): number {
+  const levels = founders.map(({ instanceId }) => reports.find((each) => each.instanceId === instanceId)?.levelMax);
+  return Math.min(...levels.map((level) => level ?? levelMin));
 }
 
 function initialMemberOf({ id, instanceId, httpAddr, raftAddr }: InitialMember): InitialMember {

@@ -7,7 +7,7 @@ import type { MemberRequest, MemberResponse } from './member-request.js';
 /** Redirects that one attempt follows: the leader can change while it does. */
 const REDIRECTS_MAX = 4;
 
-/** Members of an earlier version name the field of the API, but the operator of a node types a flag. */
+/** Members name the field of the API, but the operator of a node types a flag. */
 const replaceField = '"replace": true';
 const replaceFlagAdvice = ' On a joining node, use the flag --replace.';
 

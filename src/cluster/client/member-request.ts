@@ -17,7 +17,7 @@ const LOGGED_TEXT_MAX = 300;
 
 const MISDIRECTED = 421;
 
-/** The highest feature level that the sender supports. Older releases do not send it. */
+/** The highest feature level that the sender supports. */
 export const levelHeader = 'raftdb-level';
 
 /** The fields of an error response that do not change from one request to the next. */

@@ -10,6 +10,10 @@ export const peerReportSchema = z
     expect: z.int().meta({
       description: 'The value of `--bootstrap-expect`, or 0 if it is not set.',
     }),
+    levelMax: z
+      .int()
+      .optional()
+      .meta({ description: 'The highest feature level that the node supports. Missing in version 0.8.0.' }),
     clusterId: z
       .string()
       .nullable()

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /*
- * What a node reads from the responses of other members. They may run an older release, so these schemas require only the fields
+ * What a node reads from the responses of other members. They may run another release, so these schemas require only the fields
  * that are used, and are not derived from those of the API.
  */
 
@@ -26,9 +26,9 @@ export const warningReportSchema = z.union([
   z.object({
     node: z.object({ id: z.string(), instanceId: z.string().nullish() }),
     storage: z.object({
-      encryptionKey: z.string().nullable().default(null),
-      erasedIndex: z.int().default(0),
-      hasRemnants: z.boolean().default(false),
+      encryptionKey: z.string().nullable(),
+      erasedIndex: z.int(),
+      hasRemnants: z.boolean(),
     }),
     time: z.iso.datetime(),
     warnings: z.array(z.object({ code: z.string(), member: z.string(), detail: z.string() })),

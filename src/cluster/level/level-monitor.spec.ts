@@ -1,12 +1,13 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { gatewayOver } from '../../../test/support/gateway.js';
 import type { Settings } from '../../config/table/settings.js';
-import type { Enrollment } from '../../consensus/enrollment.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import { decodeCommand, levelMax, authLevel } from '../../state-machine/index.js';
+import { levelMin } from '../../services/gateway/required-level.js';
+import { decodeCommand, levelMax } from '../../state-machine/index.js';
+import type { Bootstrap } from '../bootstrap/bootstrap.js';
 import { versionOfLevel } from './member-levels.js';
 import { LevelMonitor } from './level-monitor.js';
 
@@ -16,7 +17,10 @@ let monitor: LevelMonitor;
 let status: RaftStatus;
 /** By member: the highest level that its program reads; null: not connected. */
 let readable: Record<string, number | null>;
-let hasFounded: boolean;
+let bootstrap: Pick<Bootstrap, 'foundersLevel'>;
+/** What a read changes, since it waits until the node has caught up. */
+let caughtUp: Partial<RaftStatus>;
+let warnings: string[];
 
 function member(id: string, role: Member['role'] = 'voter'): Member {
   return { id, instanceId: `i-${id}`, httpAddr: `${id}.test:1`, raftAddr: `${id}.test:2`, role, promote: true };
@@ -25,10 +29,10 @@ function member(id: string, role: Member['role'] = 'voter'): Member {
 beforeEach(() => {
   jest.useFakeTimers({ now: 0 });
   readable = { b: levelMax, c: levelMax };
-  hasFounded = false;
+  [bootstrap, caughtUp, warnings] = [{ foundersLevel: levelMin }, {}, []];
   const configuration = new Configuration([member('a'), member('b'), member('c', 'learner')]);
-  const self = { nodeId: 'a', leaderId: 'a', phase: 'running', level: 0, configurationIndex: 5, commitIndex: 7 };
-  status = { ...self, configuration, revision: 3, appliedIndex: 7, lastLogIndex: 7 } as RaftStatus;
+  const self = { nodeId: 'a', leaderId: 'a', phase: 'running', level: levelMin, configurationIndex: 5, commitIndex: 7 };
+  status = { ...self, configuration, revision: 3 } as RaftStatus;
   const raft = {
     status: () => status,
     get level() {
@@ -42,19 +46,15 @@ beforeEach(() => {
     },
     readOwn: async () => {
       await Promise.resolve();
-      status = { ...status, leaderId: 'a' };
+      status = { ...status, ...caughtUp };
     },
+    recordWarning: (text: string) => warnings.push(text),
     recordEvent: () => undefined,
-  };
-  const enrollment = {
-    get bootstrappedAtMs() {
-      return hasFounded ? 0 : null;
-    },
   };
   monitor = new LevelMonitor(
     raft as unknown as RaftService,
     gatewayOver(raft, 0),
-    enrollment as unknown as Enrollment,
+    bootstrap as Bootstrap,
     { electionTimeoutMs: 1000 } as Settings,
   );
 });
@@ -71,84 +71,94 @@ async function levelAfter(waitMs: number): Promise<number> {
 }
 
 test('the level rises an hour after all members can read the next one', async () => {
-  expect(await levelAfter(hourMs - 1)).toBe(0);
+  expect(await levelAfter(hourMs - 1)).toBe(levelMin);
   expect(await levelAfter(1)).toBe(levelMax);
 });
 
-test('the leader of the cluster that this process founded waits for nothing but its members', async () => {
-  hasFounded = true;
-  readable.b = null;
-  expect(await levelAfter(0)).toBe(0);
-  readable.b = levelMax;
-  expect(await levelAfter(0)).toBe(levelMax);
+test.each([0, 4, levelMin - 1])('old data of level %d rise to the minimum at once, and no further', async (level) => {
+  status = { ...status, level };
+  expect(await levelAfter(hourMs - 1)).toBe(levelMin);
 });
 
-test.each(['first', 'second'])('a lone new node finishes its %s start only at the highest level', async (start) => {
-  hasFounded = start === 'first';
-  status = { ...status, revision: 0, configuration: new Configuration([member('a')]), leaderId: null };
+test('old data rise while a member is down and the members change, but only to the minimum', async () => {
+  status = { ...status, level: 0, configurationIndex: 8 };
+  readable.b = null;
+  expect(await levelAfter(0)).toBe(levelMin);
+  status = { ...status, configurationIndex: 5 };
+  expect(await levelAfter(2 * hourMs)).toBe(levelMin);
+});
+
+test.each([
+  [levelMax, null, levelMax],
+  [levelMin, null, levelMin],
+  [levelMin, levelMin, levelMin],
+  [levelMin, levelMax, levelMax],
+])(
+  'a new cluster whose founders reported %d, with a member that reads %s, starts at %d',
+  async (founders, b, level) => {
+    status = { ...status, level: 0, revision: 0 };
+    [bootstrap.foundersLevel, readable.b] = [founders, b];
+    expect(await levelAfter(0)).toBe(level);
+  },
+);
+
+test('a lone new node finishes its first run only at the highest level', async () => {
+  status = { ...status, level: 0, revision: 0, configuration: new Configuration([member('a')]), leaderId: null };
+  caughtUp = { leaderId: 'a' };
   await monitor.run();
   expect(status.level).toBe(levelMax);
 });
 
-test('a leader that has restarted since the bootstrap does not wait, once it knows that nothing was ever written', async () => {
-  status = { ...status, revision: 0, appliedIndex: 1 };
-  expect(await levelAfter(0)).toBe(0);
-  status = { ...status, appliedIndex: 7 };
-  expect(await levelAfter(0)).toBe(levelMax);
+test.each([
+  { level: 0, revision: 3 },
+  { level: levelMin, revision: 0 },
+])('a leader that replays its log up to %j does not take its cluster for new', async (replayed) => {
+  status = { ...status, level: 0, revision: 0 };
+  caughtUp = replayed;
+  await monitor.run();
+  expect(status.level).toBe(levelMin);
 });
 
-test('the interval is short only from a bootstrap until the level rises, and for ten seconds at most', () => {
+test.each([
+  [7, levelMin, [expect.stringMatching(/level 7.*raftctl level raise/)]],
+  [levelMin, levelMin, []],
+  [7, levelMax, []],
+])('a follower that catches up to level %d with a leader that reads %d warns %j', async (level, leader, expected) => {
+  status = { ...status, level: 0, leaderId: 'b' };
+  [caughtUp, readable.b] = [{ level }, leader];
+  expect(await levelAfter(2 * hourMs)).toBe(level);
+  expect(warnings).toEqual(expected);
+});
+
+test('the interval is short only below the minimum', () => {
   expect(monitor.intervalMs).toBe(1000);
-  hasFounded = true;
+  status = { ...status, level: levelMin - 1 };
   expect(monitor.intervalMs).toBe(25);
-  status = { ...status, level: levelMax };
-  expect(monitor.intervalMs).toBe(1000);
-  status = { ...status, level: 0 };
-  jest.advanceTimersByTime(10_000);
-  expect(monitor.intervalMs).toBe(1000);
 });
 
 test('the hour begins again when a member came back with an older program', async () => {
   await levelAfter(hourMs - 1);
-  readable.b = 0;
-  expect(await levelAfter(10)).toBe(0);
+  readable.b = levelMin;
+  expect(await levelAfter(10)).toBe(levelMin);
   readable.b = levelMax;
-  expect(await levelAfter(hourMs - 1)).toBe(0);
+  expect(await levelAfter(hourMs - 1)).toBe(levelMin);
 });
 
 test.each<[string, () => void]>([
-  ['a learner reads level 0 alone', () => (readable.c = 0)],
+  ['a learner runs the last release', () => (readable.c = levelMin)],
   ['a member is not connected', () => (readable.b = null)],
   ['another node leads', () => (status = { ...status, leaderId: 'b' })],
   ['a change of the members is in progress', () => (status = { ...status, configurationIndex: 8 })],
 ])('it stays while %s', async (_what, arrange) => {
   arrange();
-  expect(await levelAfter(2 * hourMs)).toBe(0);
+  expect(await levelAfter(2 * hourMs)).toBe(levelMin);
 });
 
 test('those that hold it back are named', () => {
-  readable = { b: 0, c: null };
+  readable = { b: levelMin, c: null };
   expect(monitor.heldBackBy()).toEqual(['b', 'c']);
   status = { ...status, level: levelMax };
   expect(monitor.heldBackBy()).toEqual([]);
-});
-
-test('a new cluster of mixed versions gets their common level at once, and the next one an hour after its upgrade', async () => {
-  hasFounded = true;
-  readable.b = authLevel;
-  expect(await levelAfter(0)).toBe(authLevel);
-  expect(await levelAfter(2 * hourMs)).toBe(authLevel);
-  expect(monitor.heldBackBy()).toEqual(['b']);
-  readable.b = levelMax;
-  expect(await levelAfter(hourMs - 1)).toBe(authLevel);
-  expect(await levelAfter(1)).toBe(levelMax);
-});
-
-test('time spent waiting for one level does not count for a higher one', async () => {
-  readable.b = authLevel;
-  await levelAfter(hourMs - 1);
-  readable.b = levelMax;
-  expect(await levelAfter(hourMs - 1)).toBe(0);
 });
 
 test('the level never exceeds what the leader itself reads', async () => {
@@ -156,14 +166,6 @@ test('the level never exceeds what the leader itself reads', async () => {
   expect(await levelAfter(hourMs)).toBe(levelMax);
 });
 
-test('each level names the first release that reads it', () => {
-  expect([0, 1, 4, 5, 6, 7, 8].map(versionOfLevel)).toEqual([
-    '0.1.0',
-    '0.2.0',
-    '0.2.0',
-    '0.3.0',
-    '0.4.0',
-    '0.5.0',
-    '0.6.0',
-  ]);
+test('each level names the first release that can be a member', () => {
+  expect([0, levelMin, levelMax].map(versionOfLevel)).toEqual(['0.8.0', '0.8.0', '0.9.0']);
 });

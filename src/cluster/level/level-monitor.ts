@@ -1,22 +1,25 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
-import { Enrollment } from '../../consensus/enrollment.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
+import { belowLevelMin, levelMin } from '../../services/gateway/required-level.js';
 import { levelMax } from '../../state-machine/index.js';
+import { Bootstrap } from '../bootstrap/bootstrap.js';
 import { commonLevel, membersBelow } from './member-levels.js';
 import type { MemberLevels } from './member-levels.js';
 
 /** Longest pause between two runs, in milliseconds. */
 const intervalMsMax = 1000;
 
-/** For this long after a bootstrap the interval is short, so that the level rises as soon as the nodes have found each other. */
-const formingMs = 10_000;
-const formingIntervalMs = 25;
+/** The pause below `levelMin`, where the node serves no write. */
+const risingIntervalMs = 25;
+
+/** How long the first run waits for the election of a lone node. */
+const electionMsMax = 10_000;
 
 /** How long all members must be able to read the next level before the leader raises it. Until then an upgrade can be reversed. */
 const patienceMs = 3_600_000;
@@ -30,18 +33,17 @@ const patienceMs = 3_600_000;
 export class LevelMonitor implements PeriodicTask {
   /** The higher level that all members can read, and since when while this node led; null: there is none, or it does not lead. */
   private pending: { readonly level: number; readonly sinceMs: number } | null = null;
+  private hasWarned = false;
 
   constructor(
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
-    private readonly enrollment: Enrollment,
+    private readonly bootstrap: Bootstrap,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   get intervalMs(): number {
-    const sinceBootstrapMs = performance.now() - (this.enrollment.bootstrappedAtMs ?? -Infinity);
-    const isForming = this.raft.level === 0 && sinceBootstrapMs < formingMs;
-    return isForming ? formingIntervalMs : Math.min(intervalMsMax, this.settings.electionTimeoutMs);
+    return this.raft.level < levelMin ? risingIntervalMs : Math.min(intervalMsMax, this.settings.electionTimeoutMs);
   }
 
   /** The members that keep the cluster from the highest level, as far as this node knows; empty if nobody does. */
@@ -66,42 +68,64 @@ export class LevelMonitor implements PeriodicTask {
   }
 
   async run(): Promise<void> {
-    await this.awaitOwnElection();
+    const level = this.raft.level < levelMin ? await this.firstLevel() : this.dueLevel();
+    if (level !== null) {
+      await this.raise(level, this.options).catch(() => {
+        // The next run tries again, if this node still leads.
+      });
+    }
+  }
+
+  private get options(): RequestOptions {
+    return { timeoutMs: 2 * this.settings.electionTimeoutMs };
+  }
+
+  /**
+   * The level to which a leader raises a new cluster or old data, without waiting for other members: neither has a version to roll
+   * back to. Null if this node cannot raise it now, or was only replaying its log.
+   */
+  private async firstLevel(): Promise<number | null> {
+    if (!(await this.catchUp()) || this.raft.level >= levelMin) {
+      return null;
+    }
+    const { level, revision, leaderId, nodeId } = this.raft.status();
+    const isNew = level === 0 && revision === 0;
+    if (leaderId === nodeId) {
+      return isNew ? Math.max(this.bootstrap.foundersLevel, commonLevel(this.memberLevels())) : levelMin;
+    }
+    if (!isNew && !this.hasWarned && leaderId !== null && this.heldBackBy().includes(leaderId)) {
+      // A leader of the last release would wait for an hour.
+      this.hasWarned = true;
+      this.raft.recordWarning(belowLevelMin(level));
+    }
+    return null;
+  }
+
+  /** A lone node is about to lead, so its first run can raise the level before it serves any client. */
+  private async catchUp(): Promise<boolean> {
+    const { configuration, nodeId, leaderId } = this.raft.status();
+    const isLone = configuration.members.length === 1 && configuration.isVoter(nodeId);
+    if (!isLone && leaderId === null) {
+      return false;
+    }
+    return this.raft.readOwn(isLone ? { timeoutMs: electionMsMax } : this.options).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** The higher level that all members have been able to read for long enough; null if there is none. */
+  private dueLevel(): number | null {
     const level = this.mayRaise() ? this.nextLevel() : null;
     if (level === null) {
       this.pending = null;
-      return;
+      return null;
     }
     const nowMs = performance.now();
     if (this.pending?.level !== level) {
       this.pending = { level, sinceMs: nowMs };
     }
-    if (!this.isNew() && nowMs - this.pending.sinceMs < patienceMs) {
-      return;
-    }
-    await this.raise(level, { timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => {
-      // The next run tries again, if this node still leads.
-    });
-  }
-
-  /** The only node of a new cluster is about to lead, so its first run can raise the level before it serves any client. */
-  private async awaitOwnElection(): Promise<void> {
-    const { level, configuration, nodeId } = this.raft.status();
-    if (level === 0 && configuration.members.length === 1 && configuration.isVoter(nodeId)) {
-      // A read waits until this node leads and has committed an entry. If it fails, a later run raises the level.
-      await this.raft.readOwn({ timeoutMs: formingMs }).catch(() => undefined);
-    }
-  }
-
-  /**
-   * A new cluster has no version to roll back to. A node that has restarted since the bootstrap recognizes it by its empty store, which
-   * stays empty while the root token waits for the level.
-   */
-  private isNew(): boolean {
-    const { level, revision, appliedIndex, lastLogIndex } = this.raft.status();
-    return (
-      level === 0 && (this.enrollment.bootstrappedAtMs !== null || (revision === 0 && appliedIndex === lastLogIndex))
-    );
+    return nowMs - this.pending.sinceMs < patienceMs ? null : level;
   }
 
   /** Whether this node leads and no membership change is in progress. */

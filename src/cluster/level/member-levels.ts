@@ -1,16 +1,6 @@
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
+import { levelMin } from '../../services/gateway/required-level.js';
 import { levelMax } from '../../state-machine/index.js';
-
-/** The releases that added levels. */
-const releases = [
-  { firstLevel: 1, version: '0.2.0' },
-  { firstLevel: 5, version: '0.3.0' },
-  { firstLevel: 6, version: '0.4.0' },
-  { firstLevel: 7, version: '0.5.0' },
-  { firstLevel: 8, version: '0.6.0' },
-  { firstLevel: 9, version: '0.8.0' },
-  { firstLevel: 10, version: '0.9.0' },
-];
 
 /** What a node knows about the levels that the members' versions support. */
 export interface MemberLevels {
@@ -31,14 +21,14 @@ export function commonLevel(levels: MemberLevels): number {
   return Math.min(levelMax, ...peerLevels(levels).map(({ level }) => level));
 }
 
-/** The first release of raftdb that supports a level, for messages that ask for an upgrade. */
+/** The first release that can be a member at this level, for messages that ask for an upgrade. */
 export function versionOfLevel(level: number): string {
-  return releases.findLast(({ firstLevel }) => firstLevel <= level)?.version ?? '0.1.0';
+  return level > levelMin ? '0.9.0' : '0.8.0';
 }
 
-/** A member that is not connected counts as level 0. Learners count too, since they apply the same commands. */
+/** A member that is not connected counts as `levelMin`, since no lower one can connect. Learners count too. */
 function peerLevels({ status, readableLevel }: MemberLevels): { readonly id: string; readonly level: number }[] {
   return status.configuration.members
     .filter(({ id }) => id !== status.nodeId)
-    .map(({ id, instanceId }) => ({ id, level: readableLevel(id, instanceId) ?? 0 }));
+    .map(({ id, instanceId }) => ({ id, level: Math.max(levelMin, readableLevel(id, instanceId) ?? 0) }));
 }

@@ -9,6 +9,7 @@ import type { RequestContext, Deadline } from '../../services/context/request-co
 import { Problem } from '../../services/context/problem.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import type { JoinBody } from '../dto/members.dto.js';
+import { levelMin } from '../../services/gateway/required-level.js';
 import { versionOfLevel } from '../level/member-levels.js';
 import { MembersFile } from '../removal/members-file.js';
 import { joinProblem, removalProblem } from '../removal/refused-change.js';
@@ -52,8 +53,8 @@ export class MembershipService {
       const detail = `The data of the joining node belong to cluster ${clusterId}, but this is cluster ${ownClusterId}; nothing was changed. Move the data elsewhere and join with an empty directory.`;
       throw new Problem('CONFLICT', detail);
     }
-    if (instanceId !== null && !(supportedLevel >= level)) {
-      const detail = `This cluster is at level ${level}, which the program of the joining node cannot read; nothing was changed. Start the node with raftdb ${versionOfLevel(level)} or later.`;
+    if (instanceId !== null && !(supportedLevel >= Math.max(level, levelMin))) {
+      const detail = `The program of the joining node is too old for this cluster, which is at level ${level}; nothing was changed. Start the node with raftdb ${versionOfLevel(level)} or later.`;
       throw new Problem('INVALID_PARAMETER', detail);
     }
   }

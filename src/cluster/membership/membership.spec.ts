@@ -67,8 +67,8 @@ describe('MembershipService', () => {
     const check = (instanceId: string | null, supportedLevel: number) => (): void => {
       membership.requireCompatible(node('d', { instanceId }), supportedLevel);
     };
-    expect(check('d1', levelMax - 1)).toThrow('cannot read');
-    expect(check('d1', NaN)).toThrow('cannot read');
+    expect(check('d1', levelMax - 1)).toThrow('too old');
+    expect(check('d1', NaN)).toThrow('too old');
     expect(check('d1', levelMax)).not.toThrow();
     expect(check(null, 0)).not.toThrow();
   });

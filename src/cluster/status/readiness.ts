@@ -8,6 +8,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { NodeSecrets } from '../../services/auth/node-secrets.js';
+import { belowLevelMin, levelMin } from '../../services/gateway/required-level.js';
 import { LagMonitor } from '../../services/health/lag-monitor.js';
 import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
 import { KeyValueStore } from '../../state-machine/index.js';
@@ -54,6 +55,7 @@ export class Readiness {
         failed: `no connection yet to ${unreached} of the running voters`,
       }),
       membershipCheck(status, this.membersFile.isLeaving),
+      ...(status.level < levelMin ? [levelCheck(status)] : []),
       ...(this.secrets.rootDigest === null ? [] : [this.tokenCheck()]),
       ...(this.verifier.issuers.length === 0 ? [] : [this.issuerCheck()]),
     ];
@@ -114,6 +116,12 @@ function lagCheck(status: RaftStatus, hasCaughtUp: boolean, lagEntriesMax: numbe
     ok: counted(lagEntries, 'entry', 'entries'),
     failed: commitIndex === 0 ? 'nothing was received yet' : lag,
   });
+}
+
+/** A node that has not caught up does not know the level of its cluster yet. */
+function levelCheck({ level, leaderId, commitIndex, lagEntries }: RaftStatus): HealthCheck {
+  const isKnown = leaderId !== null && commitIndex > 0 && lagEntries === 0;
+  return { name: 'level', ok: false, detail: isKnown ? belowLevelMin(level) : 'not known yet' };
 }
 
 function membershipCheck(status: RaftStatus, isLeaving: boolean): HealthCheck {

@@ -20,8 +20,8 @@ const SERVICE_LINK = /^RAFTDB_(?:\w+_)?(?:SERVICE_HOST|SERVICE_PORT(?:_\w+)?|POR
 const SERVICE_LINK_URL = /^(?:tcp|udp|sctp):\/\//;
 
 /**
- * How the Helm chart sets `--postgres-schema-preferred`. It cannot know the version of every image, and versions before
- * 0.4.0 ignore this name as a {@link SERVICE_LINK} instead of refusing it.
+ * How the Helm chart sets `--postgres-schema-preferred`. Charts of 0.8.0 use this name, although it looks like a
+ * {@link SERVICE_LINK}, and a node that ignored it could start empty beside its data.
  */
 const CHART_SCHEMA_VARIABLE = 'RAFTDB_POSTGRES_SCHEMA_PREFERRED_SERVICE_HOST';
 

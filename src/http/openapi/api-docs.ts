@@ -79,7 +79,7 @@ export function ApiIdempotency(
 export function ApiExpiry(): MethodDecorator {
   return ApiOptionalHeader(
     'Raftdb-Expiry',
-    '`TIME@SCOPE`: the log time in milliseconds from which the request no longer takes effect. Send the same value with every attempt. Send `0` to get `logTimeMs` and `scope` in a 409 `EXPIRY_REJECTED`. Below feature level 8, a request never expires, and one with `0` is applied.',
+    '`TIME@SCOPE`: the log time in milliseconds from which the request no longer takes effect. Send the same value with every attempt. Send `0` to get `logTimeMs` and `scope` in a 409 `EXPIRY_REJECTED`.',
   );
 }
 

@@ -68,10 +68,7 @@ export interface Heartbeat extends Envelope {
 
 export interface HeartbeatResponse extends Envelope {
   readonly type: 'heartbeatResponse';
-  /**
-   * 0 requests a pause (`needsPause`), and is sent before the response to the actual round. Leaders older than 0.4.0
-   * treat it as a stale response.
-   */
+  /** 0 requests a pause (`needsPause`), and is sent before the response to the actual round. */
   readonly round: number;
   /** The sender's free storage is below its reserve. */
   readonly storageFull: boolean;

@@ -25,7 +25,7 @@ export function isSecretOf(digest: string, secret: string): boolean {
   return timingSafeEqual(Buffer.from(digest, 'latin1'), Buffer.from(digestOf(secret), 'latin1'));
 }
 
-/** Whether the credentials belong to the token with this digest. A cookie that an older node has set holds the secret itself. */
+/** Whether the credentials belong to the token with this digest. */
 export function provesToken({ secret, isCookie }: Credentials, digest: string): boolean {
   return isSecretOf(digest, secret) || (isCookie && isSecretOf(digestOf(sessionSecretOf(digest)), secret));
 }

@@ -1,4 +1,4 @@
-import { credentialsLevel, rootActorId, rootTokenId } from '../../state-machine/index.js';
+import { rootActorId, rootTokenId } from '../../state-machine/index.js';
 import type { KeyValueStore, Token } from '../../state-machine/index.js';
 import type { Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
@@ -22,7 +22,7 @@ export function identifyClient(credentials: Credentials, store: KeyValueStore): 
     return null;
   }
   const { id, name, digest } = token;
-  const actorId = id === rootTokenId && store.level >= credentialsLevel ? rootActorId(digest) : id;
+  const actorId = id === rootTokenId ? rootActorId(digest) : id;
   return { tokenId: id, tokenName: name, digest, actorId };
 }
 

@@ -10,9 +10,8 @@ import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
-import { upgradePending } from '../gateway/refusals.js';
 import { MemoryGuard } from '../quota/memory-guard.js';
-import { KeyValueStore, rootTokenId, tokenBackupLevel } from '../../state-machine/index.js';
+import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
 
 /** Each backup keeps the state of its revision in memory. */
 const backupsMax = 2;
@@ -87,9 +86,6 @@ export class BackupService {
     this.access.requireTokenAdmin(context);
     if (isSession) {
       throw new Problem('FORBIDDEN', 'A session cookie cannot back up tokens. Send an admin token.');
-    }
-    if (this.store.level < tokenBackupLevel) {
-      throw upgradePending({ current: this.store.level, required: tokenBackupLevel });
     }
     const { tokens } = this.store.peek().auth;
     const all = [...tokens.all()].filter(({ id }) => id !== rootTokenId);

@@ -54,11 +54,6 @@ export class RestoreSteps {
     return this.reader.header?.keyCount ?? null;
   }
 
-  /** The level that the backup needs; 0 before the header was read. */
-  get level(): number {
-    return this.reader.header?.level ?? 0;
-  }
-
   /** What the header says about tokens. No step restores them. */
   get tokens(): BackupHeader['tokens'] {
     return this.reader.header?.tokens ?? null;

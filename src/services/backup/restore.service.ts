@@ -145,7 +145,6 @@ export class RestoreService {
     let shownMs = performance.now();
     for await (const piece of this.bodyPieces(context, body)) {
       for (const step of steps.add(piece)) {
-        this.requireLevel(steps);
         stopped ??= await this.stage(context, step, lookup);
       }
       if (performance.now() - shownMs > progressMs) {
@@ -154,7 +153,6 @@ export class RestoreService {
       }
     }
     for (const step of steps.end()) {
-      this.requireLevel(steps);
       if (step.step === 'commit') {
         const commit = { command: step, idempotency: this.idempotency(upload, step.id, steps.digest) };
         return this.send(context, commit, {
@@ -181,16 +179,6 @@ export class RestoreService {
         return;
       }
       yield next.value as Uint8Array;
-    }
-  }
-
-  /** Members of a cluster below the level of the backup cannot read it. */
-  private requireLevel({ level }: RestoreSteps): void {
-    if (level > this.raft.level) {
-      throw new Problem(
-        'UPGRADE_PENDING',
-        `The backup is from a cluster at level ${level}, this one is at level ${this.raft.level}; nothing was changed. POST /cluster/level raises it once all members run the same version.`,
-      );
     }
   }
 

@@ -10,12 +10,13 @@ import {
   StorageFullError,
 } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { encodeCommand, expiryLevel, KeyValueStore } from '../../state-machine/index.js';
+import { encodeCommand, KeyValueStore } from '../../state-machine/index.js';
 import type { RequestContext } from '../context/request-context.js';
 import { scopeText } from '../context/expiry.js';
 import type { Expiry } from '../context/expiry.js';
 import { Problem } from '../context/problem.js';
 import { ReadBarrier } from './read-barrier.js';
+import { levelMin } from './required-level.js';
 
 /** Only lets time pass. It needs no permission, and an overloaded node or a nearly full disk still accepts it. */
 const tick = { idempotency: null, command: { kind: 'lease', step: 'expire' } } as const;
@@ -29,9 +30,6 @@ type VersionSource = 'appliedIndex' | 'term';
  */
 @Injectable()
 export class Expiries {
-  /** Batches and restores are admitted early, and again when they are proposed. One read from the leader serves both checks. */
-  private readonly caughtUpFor = new WeakSet<Expiry>();
-
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
@@ -40,7 +38,7 @@ export class Expiries {
   ) {}
 
   /**
-   * @returns The expiry to enforce; undefined if the call has none, or the cluster is below `expiryLevel`.
+   * @returns The expiry to enforce; undefined if the call has none.
    * @throws Problem EXPIRY_REJECTED if the call asks for the time, or is meant for another cluster or epoch.
    */
   async admit(context: RequestContext, source?: VersionSource): Promise<Expiry | undefined> {
@@ -48,15 +46,11 @@ export class Expiries {
     if (expiry === undefined) {
       return undefined;
     }
-    if (!this.isEnforced() && !this.caughtUpFor.has(expiry)) {
-      // A node that lags or replays its log must not drop the expiry.
-      await this.barrier.catchUp(context.deadline);
-      this.caughtUpFor.add(expiry);
-    }
-    if (expiry.clusterId === null ? this.isEnforced() : expiry.clusterId !== this.raft.clusterId) {
+    await this.barrier.requireLevel(levelMin, context.deadline);
+    if (expiry.clusterId === null || expiry.clusterId !== this.raft.clusterId) {
       throw this.rejection(await this.nowMs(context), source);
     }
-    return this.isEnforced() ? expiry : undefined;
+    return expiry;
   }
 
   /**
@@ -87,9 +81,7 @@ export class Expiries {
 
   /** Call it when an entry of the call has just been applied. At other moments the time of this node can be hours old. */
   reportTime(context: RequestContext): void {
-    if (this.isEnforced()) {
-      context.recordLogTime?.(this.logTime(this.store.peek().timeMs));
-    }
+    context.recordLogTime?.(this.logTime(this.store.peek().timeMs));
   }
 
   rejection(logTimeMs: number, source?: VersionSource): Problem {
@@ -100,19 +92,13 @@ export class Expiries {
     );
   }
 
-  private isEnforced(): boolean {
-    return this.raft.level >= expiryLevel;
-  }
-
   /**
    * The time of a new entry, behind which no later leader can fall. If there can be none, an estimate must do: the request may be the
    * delete or the removal of a member that lets the log grow again.
    */
   private async nowMs({ deadline }: RequestContext): Promise<number> {
     try {
-      if (this.isEnforced()) {
-        await this.raft.proposeOwn(encodeCommand(tick), deadline);
-      }
+      await this.raft.proposeOwn(encodeCommand(tick), deadline);
     } catch (error) {
       const { leaderTime } = this.raft;
       if (leaderTime !== null) {

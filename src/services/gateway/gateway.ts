@@ -4,13 +4,7 @@ import { budgetOf } from '../../config/table/memory-budget.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
-import {
-  encodeCommand,
-  handleResult,
-  KeyValueStore,
-  requiredPermissions,
-  rootTokenId,
-} from '../../state-machine/index.js';
+import { encodeCommand, handleResult, KeyValueStore, requiredPermissions } from '../../state-machine/index.js';
 import type {
   AccessRefusal,
   Command,
@@ -32,9 +26,9 @@ import type { Violations } from '../validation/check-command.js';
 import { validationBusy, Validator } from '../validation/validator.js';
 import { Expiries } from './expiries.js';
 import { ReadBarrier } from './read-barrier.js';
-import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
+import { isSharedRefusal, refusalProblem } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
-import { requiredLevel } from './required-level.js';
+import { levelRefusal, requiredLevel } from './required-level.js';
 
 /** No token has this id. */
 const endedActorId = 'ended';
@@ -105,7 +99,7 @@ export class Gateway {
     const expiry = context.expiry && (await this.expiries.admit(context));
     const admitted = expiry === undefined ? proposal : { expiresMs: expiry.expiresMs, ...proposal };
     const replicated = this.onBehalfOf(context, {
-      level: requiredLevel(proposal),
+      level: requiredLevel(proposal.command),
       attempt: (client) => this.replicate(context, client ?? nameOnly(context.client), admitted),
       isRefused: isUnauthenticated,
     });
@@ -133,9 +127,9 @@ export class Gateway {
     handlers: ResultHandlers<OwnResultKind<C, I>, T>,
   ): Promise<T> {
     const { command, client = null, idempotency = null } = own;
-    const required = requiredLevel({ command });
+    const required = requiredLevel(command);
     if (this.raft.level < required) {
-      throw upgradePending({ current: this.raft.level, required });
+      throw levelRefusal({ current: this.raft.level, required });
     }
     const result = await this.raft.proposeOwn(encodeFor(client, { idempotency, command }), options);
     return handleResult(result as CommandResult, handlers);
@@ -147,10 +141,6 @@ export class Gateway {
     timeline?.enter('wait');
     if (this.raft.level < level) {
       await this.barrier.requireLevel(level, deadline);
-    }
-    if (context.client?.actorId === rootTokenId) {
-      // Below `credentialsLevel` the state machine cannot tell a replaced root token from the current one, and this node may lag.
-      await this.barrier.catchUp(deadline);
     }
     const client = this.access.validClient(context);
     const result = await attempt(client);

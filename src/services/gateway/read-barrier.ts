@@ -7,7 +7,7 @@ import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Deadline } from '../context/request-context.js';
 import type { RequestContext } from '../context/request-context.js';
-import { upgradePending } from './refusals.js';
+import { levelMin, levelRefusal } from './required-level.js';
 
 /** How current the state must be for a read. */
 export interface Freshness {
@@ -21,8 +21,8 @@ export interface Freshness {
 /** Includes every write that was acknowledged before the read began. */
 export const linearizable: Freshness = { consistency: 'consistent', minRevision: 0 };
 
-/** A new cluster gets its level from its first leader within about a second. A request waits for it this long, in milliseconds. */
-const newClusterMs = 2000;
+/** A leader raises a level below `levelMin` as soon as it is elected. A request waits for that this long, in milliseconds. */
+const risingMs = 2000;
 const pollingIntervalMs = 20;
 
 /** Waits until the state of this node is current enough for a call. Every method can throw `ConsensusError`. */
@@ -37,13 +37,10 @@ export class ReadBarrier {
     private readonly scheduler: Scheduler,
   ) {}
 
-  /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
-  async wait({ deadline, timeline }: RequestContext, freshness: Freshness, featureLevel = 0): Promise<void> {
+  /** Resolves in the turn in which the store may be read. */
+  async wait({ deadline, timeline }: RequestContext, freshness: Freshness): Promise<void> {
     const { consistency, minRevision, operations } = freshness;
     timeline?.enter('read');
-    if (this.raft.level < featureLevel) {
-      await this.requireLevel(featureLevel, deadline);
-    }
     await this.raft.read(
       consistency,
       operations === undefined ? deadline : { timeoutMs: deadline.timeoutMs, operations },
@@ -63,12 +60,12 @@ export class ReadBarrier {
   }
 
   /** As {@link wait}, followed by a read whose cost grows with the data. Such reads share the event loop in slices. */
-  async scan<T>(context: RequestContext, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
-    await this.wait(context, freshness, featureLevel);
+  async scan<T>(context: RequestContext, freshness: Freshness, read: () => T): Promise<T> {
+    await this.wait(context, freshness);
     const revision = this.store.revision();
     const attempt = async (): Promise<T> => {
       const isReadable = !this.store.isBusy && this.store.revision() >= revision;
-      return isReadable ? read() : this.scan(context, freshness, featureLevel, read);
+      return isReadable ? read() : this.scan(context, freshness, read);
     };
     return new Promise((resolve, reject) => {
       const run = (): void => {
@@ -114,12 +111,12 @@ export class ReadBarrier {
       return;
     }
     await this.catchUp(deadline);
-    const untilMs = performance.now() + Math.min(newClusterMs, deadline.timeoutMs);
-    while (this.raft.level === 0 && performance.now() < untilMs) {
+    const untilMs = performance.now() + Math.min(risingMs, deadline.timeoutMs);
+    while (this.raft.level < levelMin && performance.now() < untilMs) {
       await pause(pollingIntervalMs);
     }
     if (this.raft.level < level) {
-      throw upgradePending({ current: this.raft.level, required: level });
+      throw levelRefusal({ current: this.raft.level, required: level });
     }
   }
 

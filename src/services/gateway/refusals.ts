@@ -57,7 +57,7 @@ export function refuseWith<R>(problemOf: (result: R) => Problem): (result: R) =>
   };
 }
 
-export function lockLost(): Problem {
+function lockLost(): Problem {
   return new Problem('LOCK_LOST', 'The lock is not held with this fence any more. Nothing was changed: stop the work.');
 }
 
@@ -66,17 +66,6 @@ export function leaseNotFound(): Problem {
     'LEASE_NOT_FOUND',
     'The lease has expired, was revoked or never existed. Nothing was changed; create a new lease.',
   );
-}
-
-export function upgradePending({
-  current,
-  required,
-}: {
-  readonly current: number;
-  readonly required: number;
-}): Problem {
-  const detail = `The cluster is at level ${current}, and this request needs level ${required}; nothing was changed. GET /cluster shows which members hold it back, and POST /cluster/level raises it once all are upgraded.`;
-  return new Problem('UPGRADE_PENDING', detail);
 }
 
 /** The refusal of a revision before the history. @param advice - What to do, a sentence. */

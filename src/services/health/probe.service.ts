@@ -4,8 +4,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress } from '../../consensus/reports/raft-status.js';
-import { expiryLevel } from '../../state-machine/index.js';
-import { upgradePending } from '../gateway/refusals.js';
+import { levelMin, levelRefusal } from '../gateway/required-level.js';
 
 /** A member counts as failed after missing this many heartbeats. By default that is before a client's first probe. */
 const missedHeartbeatsMax = 4;
@@ -28,7 +27,7 @@ export class ProbeService {
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  /** @throws ConsensusError; Problem UPGRADE_PENDING while an abandoned write could take effect after its retry. */
+  /** @throws ConsensusError. */
   probe(): Promise<ProbeResult> {
     return (this.running ??= this.run().finally(() => (this.running = null)));
   }
@@ -36,8 +35,8 @@ export class ProbeService {
   private async run(): Promise<ProbeResult> {
     const { raft, settings } = this;
     await raft.readOwn({ timeoutMs: settings.requestTimeoutMs }, 'quorum');
-    if (raft.level < expiryLevel) {
-      throw upgradePending({ current: raft.level, required: expiryLevel });
+    if (raft.level < levelMin) {
+      throw levelRefusal({ current: raft.level, required: levelMin });
     }
     const { commitIndex } = raft.status();
     const members = (await raft.memberProgress()) ?? [];

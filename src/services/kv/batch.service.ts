@@ -1,7 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { RaftService } from '../../consensus/raft.service.js';
 import { assert } from '../../lib/assert.js';
-import { batchLevel, KeyValueStore, requiredPermissions, readBatchResults } from '../../state-machine/index.js';
+import { KeyValueStore, requiredPermissions, readBatchResults } from '../../state-machine/index.js';
 import type { BatchCommand, BatchResult, BatchWrite, Idempotency, Result } from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
@@ -11,9 +10,6 @@ import { Admission } from '../gateway/admission.js';
 import { Expiries } from '../gateway/expiries.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Handlers } from '../gateway/gateway.js';
-import { ReadBarrier } from '../gateway/read-barrier.js';
-import { upgradePending } from '../gateway/refusals.js';
-import { requiredLevel } from '../gateway/required-level.js';
 import { ClientLimits } from '../limits/client-limits.js';
 import { violationProblem } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
@@ -43,10 +39,8 @@ const handlers: Handlers<BatchCommand, Results> = {
 @Injectable()
 export class BatchService {
   constructor(
-    private readonly raft: RaftService,
     private readonly store: KeyValueStore,
     private readonly gateway: Gateway,
-    private readonly barrier: ReadBarrier,
     private readonly limits: ClientLimits,
     private readonly audit: AuditLog,
     private readonly admission: Admission,
@@ -54,18 +48,12 @@ export class BatchService {
   ) {}
 
   /**
-   * Checks the feature level without waiting for it, since clients have an alternative, and charges the operations to their client. Writes
-   * that took effect in an earlier attempt count as one, and so does a batch that only gets the log time.
+   * Charges the operations to their client. Writes that took effect in an earlier attempt count as one, and so does a batch that
+   * only gets the log time.
    *
-   * @throws Problem UPGRADE_PENDING, EXPIRY_REJECTED, TOO_MANY_REQUESTS; ConsensusError.
+   * @throws Problem EXPIRY_REJECTED, TOO_MANY_REQUESTS; ConsensusError.
    */
   async admit(context: RequestContext, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
-    if (this.raft.level < batchLevel) {
-      await this.barrier.catchUp(context.deadline);
-    }
-    if (this.raft.level < batchLevel) {
-      throw upgradePending({ current: this.raft.level, required: batchLevel });
-    }
     if (writeCount > 0 && this.limits.isOn) {
       await this.expiries.admit(context);
     }
@@ -83,15 +71,9 @@ export class BatchService {
    */
   async write(
     context: RequestContext,
-    wanted: readonly BatchWrite[],
+    writes: readonly BatchWrite[],
     idempotency: Idempotency | null,
   ): Promise<(write: BatchWrite) => WriteOutcome> {
-    if (wanted.some((write) => requiredLevel(write) > this.raft.level)) {
-      await this.barrier.catchUp(context.deadline);
-    }
-    // A write that needs a higher level fails alone, as it does at an older node that gets another attempt of the batch.
-    const current = this.raft.level;
-    const writes = wanted.filter((write) => requiredLevel(write) <= current);
     let violations: Violations | undefined;
     const onViolations = (found: Violations): void => void (violations = found);
     const proposal = { command: { kind: 'batch', writes }, idempotency, onViolations } as const;
@@ -104,9 +86,7 @@ export class BatchService {
       await Promise.allSettled(writes.map((write) => this.auditWrite(context, write, applied, outcomeOf)));
     }
     const results = await applied;
-    return (write) =>
-      outcomeOf(write, results) ??
-      (requiredLevel(write) > current ? upgradePending({ current, required: requiredLevel(write) }) : null);
+    return (write) => outcomeOf(write, results);
   }
 
   private auditWrite(

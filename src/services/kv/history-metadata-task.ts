@@ -4,7 +4,7 @@ import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
 
 /** The recorded wall-clock offset is corrected only if it is off by more than this many milliseconds. */
@@ -32,7 +32,7 @@ export class HistoryMetadataTask implements PeriodicTask {
 
   async run(): Promise<void> {
     const time = this.raft.leaderTime;
-    if (time === null || this.store.level < historyLevel) {
+    if (time === null) {
       return;
     }
     const bytesMax = this.bytesMax();

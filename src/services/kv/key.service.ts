@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { Count, DeletionPage, Incremented } from '../../api/answers.js';
 import { assert } from '../../lib/assert.js';
-import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import type {
   Condition,
   CurrentView,
@@ -104,7 +104,7 @@ export class KeyService {
     at: ReadAt,
     render: Render<StoredValue | undefined, T>,
   ): Promise<T> {
-    await this.barrier.wait(context, at.freshness, levelOf(at));
+    await this.barrier.wait(context, at.freshness);
     const view = this.view(context, { access: 'read', key }, at);
     return render(this.valueAt(key, at), view);
   }
@@ -116,7 +116,7 @@ export class KeyService {
     freshness: Freshness,
     render: (outcomes: ReadOutcome[]) => T,
   ): Promise<T> {
-    return this.barrier.scan(context, { ...freshness, operations: reads.length }, 0, () => {
+    return this.barrier.scan(context, { ...freshness, operations: reads.length }, () => {
       this.access.require(context, []);
       return render(reads.map((read) => this.getOne(context, read)));
     });
@@ -128,7 +128,7 @@ export class KeyService {
     at: ReadAt,
     render: (page: RangeResult | FolderResult, view: ListView) => T,
   ): Promise<T> {
-    return this.barrier.scan(context, at.freshness, levelOf(at), () => {
+    return this.barrier.scan(context, at.freshness, () => {
       const view = this.view(context, { access: 'read', prefix: range.prefix }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       const past = this.store.read().keyspace.historyReader.at(view.revision);
@@ -138,7 +138,7 @@ export class KeyService {
   }
 
   count(context: RequestContext, prefix: string, at: ReadAt): Promise<Count> {
-    return this.barrier.scan(context, at.freshness, levelOf(at), () => {
+    return this.barrier.scan(context, at.freshness, () => {
       const { revision } = this.view(context, { access: 'read', prefix }, at);
       return { count: this.keysAt(at).count(prefix), revision };
     });
@@ -150,7 +150,7 @@ export class KeyService {
     range: Pick<RangeRequest, 'prefix' | 'after' | 'limit'>,
     freshness: Freshness,
   ): Promise<DeletionPage> {
-    return this.barrier.scan(context, freshness, historyLevel, () => {
+    return this.barrier.scan(context, freshness, () => {
       const { revision } = this.view(context, { access: 'read', prefix: range.prefix }, { revision: null });
       const page = this.store.read().keyspace.historyReader.deletions(range);
       const deletions = page.deletions.map(({ timeMs, tokenName, ...deletion }) => ({
@@ -169,7 +169,7 @@ export class KeyService {
     freshness: Freshness,
     render: Render<KeyChanges, T>,
   ): Promise<T> {
-    return this.barrier.scan(context, freshness, historyLevel, () => {
+    return this.barrier.scan(context, freshness, () => {
       const view = this.view(context, { access: 'read', key }, { revision: null });
       return render(
         this.store.read().keyspace.historyReader.changes(key, { before, limit, bytesMax: pageBytesMax }),
@@ -298,9 +298,4 @@ export class KeyService {
   ): Promise<WriteResult> {
     return this.gateway.propose(context, { command, idempotency, fence }, handlers);
   }
-}
-
-/** The feature level that a read needs. */
-function levelOf({ revision }: ReadAt): number {
-  return revision === null ? 0 : historyLevel;
 }

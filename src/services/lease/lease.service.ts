@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Deleted, Lease, LeaseDetails, LeasePage, LeaseStatus, ListedLease } from '../../api/answers.js';
-import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
+import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { Idempotency, Lease as StoredLease, LeaseId } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { RequestContext, Client } from '../context/request-context.js';
@@ -9,6 +9,7 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { leaseNotFound } from '../gateway/refusals.js';
 import { Keepalives } from './keepalives.js';
+import { levelMin } from '../gateway/required-level.js';
 import { randomLease } from './random-lease.js';
 
 /** Most leases of one list. */
@@ -44,7 +45,7 @@ export class LeaseService {
 
   async keepAlive(context: RequestContext, id: LeaseId): Promise<Lease> {
     const ttlMs = await this.gateway.onBehalfOf(context, {
-      level: leaseLevel,
+      level: levelMin,
       attempt: (client) => this.keepalivesOf(client).renew(id, context.deadline),
       isRefused: (renewed) => renewed === null,
     });
@@ -75,10 +76,10 @@ export class LeaseService {
       }
       return { ...this.shown(found), keys };
     };
-    await this.barrier.wait(context, freshness, leaseLevel);
+    await this.barrier.wait(context, freshness);
     // The client's health check reads a lease, and must not queue behind the lists of others.
     const hasFewKeys = this.store.read().keyspace.leaseKeyCount(id) <= FEW_KEYS;
-    return hasFewKeys ? read() : this.barrier.scan(context, freshness, leaseLevel, read);
+    return hasFewKeys ? read() : this.barrier.scan(context, freshness, read);
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
@@ -88,7 +89,7 @@ export class LeaseService {
     freshness: Freshness,
     limit = LEASES_PER_PAGE_MAX,
   ): Promise<LeasePage> {
-    return this.barrier.scan(context, freshness, leaseLevel, () => {
+    return this.barrier.scan(context, freshness, () => {
       this.access.require(context, [{ access: 'admin' }]);
       const { leases: table, keyspace } = this.store.read();
       const leases: ListedLease[] = [];

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { LockPage, LockStatus } from '../../api/answers.js';
-import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
+import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { ListedLock, RangeRequest } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { RequestContext } from '../context/request-context.js';
@@ -26,7 +26,7 @@ export class LockListService {
     freshness: Freshness,
     render: (page: LockPage<Uint8Array>) => T,
   ): Promise<T> {
-    return this.barrier.scan(context, freshness, leaseLevel, () => {
+    return this.barrier.scan(context, freshness, () => {
       this.access.require(context, [{ access: 'read', prefix }]);
       const locks: LockStatus<Uint8Array>[] = [];
       let next: string | null = null;

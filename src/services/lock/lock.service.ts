@@ -1,24 +1,15 @@
 import { randomInt } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Holder, Lock, Written } from '../../api/answers.js';
-import {
-  KeyValueStore,
-  leaseLevel,
-  leaseText,
-  lockAttemptsLevel,
-  lockPermission,
-  lockReleaseLevel,
-} from '../../state-machine/index.js';
-import type { Command, Fence, Idempotency, Result } from '../../state-machine/index.js';
-import { Access, accessProblem } from '../auth/access.js';
+import { KeyValueStore, leaseText, lockPermission } from '../../state-machine/index.js';
+import type { Fence, Idempotency, Result } from '../../state-machine/index.js';
+import { Access } from '../auth/access.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
-import type { Proposal } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
-import { lockLost, refuseWith } from '../gateway/refusals.js';
 import { randomLease } from '../lease/random-lease.js';
 import { holderJson } from './holder-json.js';
 import { LockLimits } from './lock-limits.js';
@@ -30,7 +21,6 @@ import type { AcquireCommand, HeldSince, WaitingOutcome } from './waiting-reques
 const ASKERS = 2 ** 47;
 
 type Admitted = Result<'locked' | 'lockHeld'>;
-type Release = Omit<Proposal<Extract<Command, { kind: 'delete' } | { step: 'release' }>>, 'idempotency'>;
 
 /** Gives locks to one client at a time. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
@@ -55,7 +45,7 @@ export class LockService {
 
   /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
   async holder(context: RequestContext, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
-    await this.barrier.wait(context, freshness, leaseLevel);
+    await this.barrier.wait(context, freshness);
     this.access.require(context, [lockPermission(name, 'read')]);
     const holder = this.store.read().locks.holder(name);
     if (holder === null) {
@@ -64,12 +54,15 @@ export class LockService {
     return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
   }
 
-  async release(context: RequestContext, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
-    const proposal = { ...(await this.releaseOf(context, fence)), idempotency };
-    return this.gateway.propose(context, proposal, {
-      deleted: ({ revision }) => ({ revision }),
-      conditionFailed: refuseWith(lockLost),
-    });
+  release(context: RequestContext, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
+    const command = { kind: 'lock', step: 'release', name: fence.lock, fence: fence.fence } as const;
+    return this.gateway.propose(
+      context,
+      { command, idempotency },
+      {
+        deleted: ({ revision }) => ({ revision }),
+      },
+    );
   }
 
   private async acquireNow(context: RequestContext, request: LockRequest): Promise<Lock> {
@@ -84,7 +77,7 @@ export class LockService {
       value,
       waits: waitMs > 0,
       asker: randomInt(ASKERS),
-      ...(isLast && this.store.level >= lockAttemptsLevel && { isLast: true as const }),
+      ...(isLast && { isLast: true as const }),
     } as const;
     const outcome = await this.attempt(context, command, { ...request, sinceMs });
     if (outcome === 'over') {
@@ -101,7 +94,6 @@ export class LockService {
     asked: AcquireCommand,
     { sinceMs, waitMs, idempotency }: LockRequest & { readonly sinceMs: number },
   ): Promise<WaitingOutcome> {
-    const { canWithdraw } = this.waits.requests;
     const pass = (result: Admitted): Admitted => result;
     const result: Admitted = await this.gateway.propose(
       context,
@@ -110,7 +102,7 @@ export class LockService {
     );
     const command = { ...asked, lease: result.lease };
     const isGone = (): boolean => context.isGone() || this.hasLostAccess(context, command.name);
-    if (result.kind === 'locked' && canWithdraw && isGone()) {
+    if (result.kind === 'locked' && isGone()) {
       this.waits.requests.leave(command);
       return 'over';
     }
@@ -148,26 +140,5 @@ export class LockService {
       throw this.gateway.problemOf(outcome, context.client);
     }
     return outcome;
-  }
-
-  /** Below `lockReleaseLevel` a release ends its lease unchecked, so the node checks before it proposes one. */
-  private async releaseOf(context: RequestContext, fence: Fence): Promise<Release> {
-    const release = { command: { kind: 'lock', step: 'release', name: fence.lock, fence: fence.fence } } as const;
-    if (this.store.level >= lockReleaseLevel) {
-      return release;
-    }
-    await this.barrier.catchUp(context.deadline);
-    await this.barrier.settle();
-    const holder = this.store.read().locks.holder(fence.lock);
-    if (holder?.fence !== fence.fence || this.hasLostAccess(context, fence.lock)) {
-      return release;
-    }
-    const { refusal, isLeaseBorrowed } = this.store.read().locks.checkRelease(holder, context.client ?? undefined);
-    if (refusal !== null) {
-      const problem = accessProblem(refusal, context.client);
-      this.audit.record(context, { action: 'lock release', on: { lock: fence.lock }, outcome: problem.code });
-      throw problem;
-    }
-    return isLeaseBorrowed ? { fence, command: { kind: 'delete', key: holder.key, condition: null } } : release;
   }
 }

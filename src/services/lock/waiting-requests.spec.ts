@@ -1,6 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { encodeText } from '../../lib/bytes.js';
-import { encodeCommand, KeyValueStore, leaseLevel, lockAttemptsLevel } from '../../state-machine/index.js';
+import { encodeCommand, KeyValueStore, levelMax } from '../../state-machine/index.js';
 import type { Command, CommandResult } from '../../state-machine/index.js';
 import { WaitingRequests } from './waiting-requests.js';
 import type { AcquireCommand, WaitingOutcome } from './waiting-requests.js';
@@ -38,9 +38,9 @@ class LateNode {
 }
 
 /** A node where a request waits for a lock that another one holds. */
-function waitingNode(level = leaseLevel): { readonly node: LateNode; readonly outcomes: readonly WaitingOutcome[] } {
+function waitingNode(): { readonly node: LateNode; readonly outcomes: readonly WaitingOutcome[] } {
   const node = new LateNode();
-  node.change({ kind: 'level', level, revisionBump: 0 });
+  node.change({ kind: 'level', level: levelMax, revisionBump: 0 });
   node.change({ ...request, lease: 1, ttlMs: 60_000 });
   node.change(request);
   const outcomes: WaitingOutcome[] = [];
@@ -76,12 +76,12 @@ test('a request that had no lock a moment ago need not ask again', () => {
   expect(outcomes).toEqual([{ lease: 2, fence: 2, ttlMs: 5000, sinceMs: 1000 }]);
 });
 
-describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level) => {
+describe('with several attempts', () => {
   const late = { ...request, asker: 1 };
   const lateLeave: Command = { kind: 'lock', step: 'leave', name: 'job', lease: 2, asker: 1 };
 
   test('a late attempt cannot withdraw a grant that was delivered', () => {
-    const { node, outcomes } = waitingNode(level);
+    const { node, outcomes } = waitingNode();
     node.change(late);
     node.change(release);
     node.requests.checkAll();
@@ -91,7 +91,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
   });
 
   test('a waiter keeps its turn when a late attempt leaves', () => {
-    const { node } = waitingNode(level);
+    const { node } = waitingNode();
     node.change({ ...request, lease: 3 });
     node.change(late);
     node.change(lateLeave);
@@ -101,7 +101,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
   });
 
   test('an attempt whose client disconnects while it confirms a grant leaves the grant to the other attempt', () => {
-    const { node, outcomes } = waitingNode(level);
+    const { node, outcomes } = waitingNode();
     node.change(late);
     node.change(request);
     node.change(release);

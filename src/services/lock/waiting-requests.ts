@@ -1,4 +1,4 @@
-import { lockAttemptsLevel, lockReleaseLevel, waiterKeptMs } from '../../state-machine/index.js';
+import { waiterKeptMs } from '../../state-machine/index.js';
 import type { CommandResult, Idempotency, KeyValueStore, LeaseId, LockCommand } from '../../state-machine/index.js';
 import type { Caller } from '../context/request-context.js';
 import { WaiterIndex } from './waiter-index.js';
@@ -46,11 +46,6 @@ interface Waiting extends WaitingRequest {
   isAcquiring: boolean;
   /** Whether the outcome of the latest repeated `acquire` is unknown. The next renewal retries it. */
   hasFailed: boolean;
-  /**
-   * Whether the attempt may propose `leave`. False once it may have displaced an attempt that delivered the grant; see
-   * {@link WaitingRequests.canWithdraw}.
-   */
-  mayLeave: boolean;
 }
 
 /** Maximum number of queue entries that one `renew` command renews. */
@@ -93,17 +88,9 @@ export class WaitingRequests {
     return this.waiting.size;
   }
 
-  /**
-   * Whether an `acquire` that is proposed now may be followed by `leave`, whatever its result. Below `lockAttemptsLevel` it
-   * takes over the grant of another attempt, and its `leave` would free a lock that a client holds.
-   */
-  get canWithdraw(): boolean {
-    return this.options.store.level >= lockAttemptsLevel;
-  }
-
   /** Tracks a request that already has a queue entry. @returns A function that stops the wait. */
   add(request: WaitingRequest): () => void {
-    const flags = { isStopped: false, isAcquiring: false, hasFailed: false, mayLeave: true };
+    const flags = { isStopped: false, isAcquiring: false, hasFailed: false };
     const waiting = { ...request, ...flags, lockedAfterMs: request.sinceMs };
     this.waiting.set(waiting, request.command);
     if (request.isGone()) {
@@ -230,14 +217,12 @@ export class WaitingRequests {
       return;
     }
     waiting.isAcquiring = true;
-    const { canWithdraw } = this;
     const sinceMs = this.options.nowMs();
     const onEnd = (result: CommandResult | null): void => {
       waiting.isAcquiring = false;
       // Changes to the queue entry were ignored while the proposal was in flight.
       this.waiting.markDue(waiting);
       waiting.hasFailed = result === null;
-      waiting.mayLeave &&= canWithdraw || (result !== null && result.kind !== 'locked');
       if (result !== null) {
         this.handleResult(waiting, result, sinceMs);
       }
@@ -273,25 +258,10 @@ export class WaitingRequests {
     if (waiting.isAcquiring || !this.waiting.has(waiting)) {
       return;
     }
-    const { command } = waiting;
-    if (waiting.mayLeave && !this.wouldEndOtherLock(command)) {
-      this.waiting.delete(waiting);
-      this.leave(command, () => {
-        waiting.onEnd(outcome);
-      });
-    } else if (command.waits && this.options.store.peek().locks.waiter(command)?.phase === 'waiting') {
-      // An `acquire` that does not wait suspends the queue entry as `leave` does, but never releases a lock.
-      waiting.command = { ...command, waits: false };
-      this.repeatAcquire(waiting);
-    } else {
-      this.end(waiting, outcome);
-    }
-  }
-
-  /** Below `lockReleaseLevel`, withdrawing a grant revokes its lease even if another lock created that lease. */
-  private wouldEndOtherLock({ lease, ttlMs }: AcquireCommand): boolean {
-    const { store } = this.options;
-    return store.level < lockReleaseLevel && ttlMs === 0 && store.read().leases.find(lease)?.isForLock === true;
+    this.waiting.delete(waiting);
+    this.leave(waiting.command, () => {
+      waiting.onEnd(outcome);
+    });
   }
 
   private end(waiting: Waiting, outcome: WaitingOutcome): void {

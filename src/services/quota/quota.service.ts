@@ -8,7 +8,7 @@ import { sizeText } from '../../lib/size-text.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Metrics } from '../../metrics/metrics.js';
-import { KeyValueStore, quotaLevel } from '../../state-machine/index.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import type { QuotaCommand } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
 import { quotaRemedy } from '../gateway/refusals.js';
@@ -73,7 +73,7 @@ export class QuotaService implements PeriodicTask {
   /** After the first run, a node that bootstrapped a cluster alone has its quota. */
   async run(): Promise<void> {
     this.maybeWarn();
-    const command = this.store.level < quotaLevel || this.raft.leaderId === null ? null : this.nextCommand();
+    const command = this.raft.leaderId === null ? null : this.nextCommand();
     if (command === null) {
       return;
     }

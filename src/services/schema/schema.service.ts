@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { isConcealed } from '../../api/concealed.js';
 import type { SchemaReport, SchemaScope } from '../../api/schemas.js';
 import { sizeText } from '../../lib/size-text.js';
-import { KeyValueStore, schemaLevel, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
+import { KeyValueStore, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
 import type { Idempotency, Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { RequestContext, Deadline } from '../context/request-context.js';
@@ -49,7 +49,7 @@ export class SchemaService {
 
   /** @param after - Empty: from the first key. */
   async dryRun(context: RequestContext, given: Schema, after: string): Promise<SchemaReport> {
-    await this.barrier.wait(context, linearizable, schemaLevel);
+    await this.barrier.wait(context, linearizable);
     const { schema, warnings } = await this.prepare(given, context.deadline);
     return { ...(await this.stored.run(context, schema, after)), warnings };
   }
@@ -62,7 +62,7 @@ export class SchemaService {
 
   /** Renders the schemas whose keys the caller may all read. */
   list<T>(context: RequestContext, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
-    return this.barrier.scan(context, freshness, 0, () => {
+    return this.barrier.scan(context, freshness, () => {
       this.access.require(context, []);
       const { schemas, auth } = this.store.peek();
       const mayRead = ({ scope }: Schema): boolean =>

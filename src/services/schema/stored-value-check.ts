@@ -31,7 +31,7 @@ export class StoredValueCheck {
     const report = { checked: 0, violations: [] as SchemaViolation[], next: after as string | null };
     const untilMs = performance.now() + Math.min(reportMs, context.deadline.timeoutMs / 2);
     do {
-      const { items, next, found } = await this.barrier.scan(context, local, 0, () => {
+      const { items, next, found } = await this.barrier.scan(context, local, () => {
         this.access.require(context, [{ access: 'admin' }]);
         const page = this.pageOf(schema.scope, report.next);
         return { ...page, found: this.validator.check(schema, page.items, context.deadline) };

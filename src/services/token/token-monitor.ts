@@ -3,7 +3,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import { KeyValueStore, authLevel, rootTokenId } from '../../state-machine/index.js';
+import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
 import type { AuthCommand } from '../../state-machine/index.js';
 import { NodeSecrets } from '../auth/node-secrets.js';
 import { Gateway } from '../gateway/gateway.js';
@@ -34,12 +34,8 @@ export class TokenMonitor implements PeriodicTask {
 
   /** After the first run, a node that bootstrapped a cluster alone has its root token. */
   async run(): Promise<void> {
-    const { level } = this.store;
     const { tokens } = this.store.peek().auth;
     const { rootDigest } = this.secrets;
-    if (level < authLevel) {
-      return;
-    }
     if (rootDigest !== null && (this.mustReset || !tokens.hasRoot)) {
       await this.giveRoot(rootDigest);
     }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { CreatedToken, TokenInfo, TokenList } from '../../api/tokens.js';
-import { credentialsLevel, KeyValueStore, authLevel, tokensMax } from '../../state-machine/index.js';
+import { KeyValueStore, tokensMax } from '../../state-machine/index.js';
 import type { Binding, AuthCommand, AuthRefusal, Token } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import { digestOf } from '../auth/credentials.js';
@@ -12,6 +12,7 @@ import { Gateway } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
+import { levelMin } from '../gateway/required-level.js';
 import { JwtVerifier } from '../jwt/jwt-verifier.js';
 import { tokenInfo } from '../../api/stored-tokens.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';
@@ -142,8 +143,7 @@ export class TokenService {
 
   /** @returns `token`, or the one that an earlier attempt has created. */
   private async createOnce(context: RequestContext, token: Token, retries: TokenRetries): Promise<Token> {
-    // An attempt below `credentialsLevel` left no remembered result. A node at that level has applied all such attempts.
-    if (this.store.level < credentialsLevel || retries.created(this.store.peek().auth.tokens, token.name).length > 0) {
+    if (retries.created(this.store.peek().auth.tokens, token.name).length > 0) {
       await this.barrier.catchUp(context.deadline);
       this.access.requireTokenAdmin(context);
       const [earlier] = retries.created(this.store.peek().auth.tokens, token.name);
@@ -170,8 +170,8 @@ export class TokenService {
   }
 
   private async change(context: RequestContext, command: AuthCommand, retries: TokenRetries | null): Promise<void> {
-    // A cluster below this level has no root token either, but the remedy is another.
-    await this.barrier.requireLevel(authLevel, context.deadline);
+    // A new cluster gets its root token only after its level.
+    await this.barrier.requireLevel(levelMin, context.deadline);
     if (!this.store.peek().auth.tokens.hasRoot) {
       throw refusal('noRoot');
     }

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { historyLevel, KeyValueStore, leaseLevel } from '../../state-machine/index.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
@@ -34,11 +34,8 @@ export class WatchBegin {
   ) {}
 
   /** Resolves once this node is not behind the place. @throws Problem, ConsensusError. */
-  async find(
-    context: RequestContext,
-    { cursor, isInitial, isGoneAnEvent, lock, freshness }: WatchRequest,
-  ): Promise<Begin> {
-    await this.barrier.wait(context, freshness, lock === null ? historyLevel : leaseLevel);
+  async find(context: RequestContext, { cursor, isInitial, isGoneAnEvent, freshness }: WatchRequest): Promise<Begin> {
+    await this.barrier.wait(context, freshness);
     if (cursor !== null && cursor > this.store.revision()) {
       // Only the leader knows whether there is such a revision.
       await this.barrier.wait(context, linearizable);

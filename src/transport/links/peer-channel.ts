@@ -6,7 +6,7 @@ import { DialledClient } from './dialled-client.js';
 import type { FrameSocket, InboundFrame, LinkEnd } from './frame-socket.js';
 import { diallerHandshake } from './handshake.js';
 import type { ChannelKind, Hello, ProtocolVersions } from '../wire/hello.js';
-import { encodeMessage, isKnownTo } from '../wire/message-codec.js';
+import { encodeMessage } from '../wire/message-codec.js';
 import { Outbox } from './outbox.js';
 import type { PeerTarget } from './peer-directory.js';
 import type { PeerStats } from './peer-stats.js';
@@ -215,10 +215,6 @@ export class PeerChannel {
   }
 
   private transmit(link: FrameSocket, message: PeerMessage): void {
-    if (link.peer === null || !isKnownTo(link.peer.versions, message.type)) {
-      this.context.stats.countDropped('olderPeer');
-      return;
-    }
     const payload = encodeMessage(message);
     if (payload.length > this.context.options.frameBytesMax) {
       this.setup.onTooLong(message, payload.length);

@@ -11,8 +11,8 @@ export interface PeerState {
   readonly failedDials: number;
 }
 
-/** Why a message was not sent. `olderPeer`: the receiver speaks no version that knows its type. */
-export type DropReason = 'outboxFull' | 'stale' | 'tooLong' | 'noRoute' | 'closed' | 'olderPeer';
+/** Why a message was not sent. */
+export type DropReason = 'outboxFull' | 'stale' | 'tooLong' | 'noRoute' | 'closed';
 
 /** Counts since the start of the process, for the metrics. */
 @Injectable()

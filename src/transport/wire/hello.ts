@@ -14,23 +14,20 @@ export interface ProtocolVersions {
   readonly max: number;
 }
 
-/**
- * What this program speaks. 2: members compare their states (ADR 6). 3: a follower asks its leader to transfer leadership
- * (ADR 7). See `isKnownTo`. From 4 on each version stands for a level of the replicated state (ADR 19).
- */
-export const ownVersions: ProtocolVersions = { min: 1, max: 13 };
+/** What this program speaks. Each version stands for a level of the replicated state (ADR 19), and the lowest for the last release. */
+export const ownVersions: ProtocolVersions = { min: 12, max: 13 };
 
-/** The last version of programs that read level 0 alone. */
+/** A version is its level plus this. */
 const levelZeroVersion = 3;
 
 /** What this program speaks in a cluster of that level: programs that cannot read it are refused. */
 export function versionsAt(level: number): ProtocolVersions {
-  return level === 0 ? ownVersions : { min: levelZeroVersion + level, max: ownVersions.max };
+  return { min: Math.max(ownVersions.min, levelZeroVersion + level), max: ownVersions.max };
 }
 
 /** Highest level that a program with these versions reads. */
 export function levelOf({ max }: ProtocolVersions): number {
-  return Math.max(0, max - levelZeroVersion);
+  return max - levelZeroVersion;
 }
 
 /** The first frame in either direction: identifies the sender and the node that it wants to reach. */

@@ -4,7 +4,6 @@ import type { Envelope } from '../../raft/index.js';
 import type { PeerMessage, PeerMessageType } from '../../ports/member-messages.js';
 import { readName } from './bounded-text.js';
 import type { MessageOf } from './body-codec.js';
-import type { ProtocolVersions } from './hello.js';
 import { bodyCodecs } from './message-bodies.js';
 
 /** Version of the form below; a reader refuses another one. */
@@ -40,20 +39,6 @@ const types: readonly PeerMessageType[] = [
   'leadershipTransferRequest',
   'watchCommits',
 ];
-
-/** Types that came after version 1 of the protocol, with the version that brought them. */
-const laterTypes: Partial<Record<PeerMessageType, number>> = {
-  compareState: 2,
-  compareStateResponse: 2,
-  stateDiverged: 2,
-  leadershipTransferRequest: 3,
-  watchCommits: 5,
-};
-
-/** Whether a peer with these versions knows the type; it closes the connection on which an unknown one arrives. */
-export function isKnownTo(versions: ProtocolVersions, type: PeerMessageType): boolean {
-  return versions.max >= (laterTypes[type] ?? 1);
-}
 
 /** version u8, type u8, from text, fromInstance text, to text, term u53, then what `message-bodies.ts` says. */
 export function encodeMessage(message: PeerMessage): Uint8Array {

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
@@ -7,6 +7,8 @@ import { listJobs, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { JobRun } from '../../../packages/client/src/index.js';
 import { systemRuntime } from '../../../packages/client/src/runtime.js';
 import { at } from '../../../src/lib/assert.js';
+import { levelMin } from '../../../src/services/gateway/required-level.js';
+import { levelMax } from '../../../src/state-machine/index.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nodes.js';
 import type { NamedNode } from '../../support/golden/named-nodes.js';
 import { backupFiles } from '../../support/golden/backups.js';
@@ -122,11 +124,7 @@ describe.each(goldenData())(
     const hasLeasesAndTokens = expected.level !== undefined;
     const { level = 0 } = expected;
     const hasTokenBackups = level >= 8;
-    // Later levels did not change what a backup holds, so a plain one has level 7, and one with tokens level 8 (ADR 39).
-    const backups = [
-      { file: backupFiles.plain, level: Math.min(level, 7) },
-      ...(hasTokenBackups ? [{ file: backupFiles.withTokens, level: 8 }] : []),
-    ];
+    const backups = [backupFiles.plain, ...(hasTokenBackups ? [backupFiles.withTokens] : [])];
     let root: string;
     let nodes: NamedNode[];
 
@@ -140,7 +138,8 @@ describe.each(goldenData())(
       rmSync(root, { recursive: true, force: true });
     });
 
-    async function startOn(part: 'sqlite' | 'alone'): Promise<GoldenCluster> {
+    /** Copies the data, and starts no node. */
+    async function prepare(part: 'sqlite' | 'alone'): Promise<GoldenCluster> {
       const cluster = expected[part];
       const ids = cluster.nodes.map(({ id }) => id);
       cpSync(join(folder, part), root, { recursive: true });
@@ -150,6 +149,12 @@ describe.each(goldenData())(
         env: hasLeasesAndTokens ? rootTokenEnv(root) : {},
         strangers: ['node04'],
       });
+      return cluster;
+    }
+
+    async function startOn(part: 'sqlite' | 'alone', count = Infinity): Promise<GoldenCluster> {
+      const cluster = await prepare(part);
+      nodes = nodes.slice(0, count);
       nodes.forEach((node) => {
         node.start();
       });
@@ -171,9 +176,8 @@ describe.each(goldenData())(
           const places = ({ items }: Page) =>
             items.map(({ key, modRevision, version }) => ({ key, modRevision, version }));
           expect(places(body as Page)).toEqual(places({ items: state.keys }));
-          // With leases the leader writes the time every second, which changes the checksum. The storage spec pins it.
-          const pinned = hasLeasesAndTokens ? {} : { checksum: state.checksum };
-          expect(await stateOf(node)).toEqual({ revision: state.revision, checksum: expect.any(String), ...pinned });
+          // The rise of the level changes the checksum, and so does the time of the log. The storage spec pins it.
+          expect(await stateOf(node)).toEqual({ revision: state.revision, checksum: expect.any(String) });
         }
 
         for (const request of requests) {
@@ -196,6 +200,35 @@ describe.each(goldenData())(
       },
     );
 
+    it('rise to the minimum level while a member is down, and keep a write that needs it over a restart', async () => {
+      await startOn('sqlite', 2);
+      const node = at(nodes, 0);
+      expect((await node.json('/cluster')).body).toMatchObject({ level: levelMin });
+      await node.send('POST', '/increment/risen?ttl=1h', {});
+      await Promise.all(nodes.map((each) => each.stop('SIGKILL')));
+      nodes.forEach((each) => {
+        each.start();
+      });
+      await node.ready();
+      expect((await node.json('/key/risen?level=consistent')).body).toEqual({ risen: 1 });
+    });
+
+    it('serve stale reads and a stale backup without a quorum', async () => {
+      await prepare('sqlite');
+      nodes = nodes.slice(0, 1);
+      const node = at(nodes, 0);
+      node.start();
+      const read = () => node.json('/key?level=stale&limit=1000').catch(() => null);
+      await node.until(async () => (await read())?.status === 200, 'serving stale reads');
+      const { items } = (await read())?.body as Page;
+      expect(items.length).toBeGreaterThan(0);
+
+      const file = join(root, 'stale.backup');
+      writeFileSync(file, await node.download(`/backup?level=stale&tokens=${hasLeasesAndTokens}`));
+      expect(await raftd(['restore', file, join(root, 'restored')], rootTokenEnv(root))).toMatchObject({ code: 0 });
+      expect(((await node.json('/cluster')).body as { level: number }).level).toBeLessThanOrEqual(level);
+    });
+
     if (expected.alone.state.keys.some(({ key }) => key.startsWith('jobs/'))) {
       it('let the client continue its jobs', async () => {
         await startOn('alone');
@@ -204,19 +237,19 @@ describe.each(goldenData())(
     }
 
     if (hasLeasesAndTokens) {
-      it.each(backups)('restore $file at level $level, and take writes over a restart', async (backup) => {
+      it.each(backups)('restore %s at the highest level, and take writes over a restart', async (backup) => {
         const env = rootTokenEnv(root);
         nodes = await namedNodes(['restored'], { folder: root, env });
         const node = at(nodes, 0);
         const { httpAddr, raftAddr } = nameOf(node.id);
         const flags = ['-id', node.id, '-haddr', httpAddr, '-raddr', raftAddr, node.dataDir];
-        expect(await raftd(['restore', join(folder, backup.file), ...flags], env)).toMatchObject({ code: 0 });
+        expect(await raftd(['restore', join(folder, backup), ...flags], env)).toMatchObject({ code: 0 });
         node.start();
         await node.ready();
 
         const items = restoredItems(expected.alone.state);
         expect((await node.json('/key?limit=1000')).body).toMatchObject({ items });
-        expect((await node.json('/cluster')).body).toMatchObject({ level: backup.level });
+        expect((await node.json('/cluster')).body).toMatchObject({ level: levelMax });
 
         await node.json('/key/new', { method: 'PUT', body: '"new"' });
         await node.stop('SIGTERM');
@@ -227,13 +260,13 @@ describe.each(goldenData())(
         await expectFirstVersions(node, expected);
       });
 
-      it.each(backups)('restore $file into a running cluster', async (backup) => {
+      it.each(backups)('restore %s into a running cluster', async (backup) => {
         nodes = await namedNodes(['running'], { folder: root, args: quickBootstrap, env: rootTokenEnv(root) });
         const node = at(nodes, 0);
         node.start();
         await node.ready();
 
-        const body = readFileSync(join(folder, backup.file));
+        const body = readFileSync(join(folder, backup));
         expect(await node.json('/restore', { method: 'POST', body })).toMatchObject({ status: 200 });
         expect((await node.json('/key?limit=1000')).body).toMatchObject({ items: restoredItems(expected.alone.state) });
         await expectFilesAndSchemas(node, expected.alone.state);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect } from '@jest/globals';
-import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
+import { startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { blocksOf, readPage } from '../../support/documented-commands.js';
 import { itWith } from '../../support/optional.js';
@@ -15,7 +15,6 @@ let folder: string;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
   await http.app.listen(0, '127.0.0.1');
   origin = await http.app.getUrl();
   folder = await mkdtemp(join(tmpdir(), 'raftdb-locks-'));

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { transactionExamples } from '../../../src/http/routes/kv/txn-examples.js';
 import { commandsOf } from '../../support/documented-commands.js';
-import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
+import { startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { kept } from '../../support/kept.js';
 import { itWith } from '../../support/optional.js';
@@ -21,7 +21,6 @@ let home: string;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
   const port = await listenOnLoopback(http.app);
   home = mkdtempSync(join(tmpdir(), 'raftdb-transactions-'));
   const settings = ['silent', 'noproxy = "*"', `connect-to = "localhost:8091:127.0.0.1:${port}"`, ''];

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ByteWriter } from '../../../src/lib/bytes.js';
 import { revisionBump } from '../../../src/lib/revision-bump.js';
 import { keyHeadOf } from '../../../src/state-machine/keyspace/records/key-record.js';
-import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
+import { startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { backupFile } from '../../tools/fuzz/backups.js';
 
@@ -10,7 +10,6 @@ let http: HttpHarness;
 
 beforeEach(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
 });
 
 afterEach(() => http.close());

@@ -17,7 +17,7 @@ async function afterLongScan() {
     new SliceScheduler({ nowMs: () => nowMs }),
   );
   const call = { client: null, address: '', operation: '', deadline: new Deadline(60_000), isGone: () => false };
-  const scan = <T>(read: () => T) => barrier.scan(call, linearizable, 0, read);
+  const scan = <T>(read: () => T) => barrier.scan(call, linearizable, read);
   await scan(() => (nowMs += 20));
   return { barrier, store, raft, call, scan, advance: (ms: number) => (nowMs += ms) };
 }
@@ -52,7 +52,7 @@ describe('a scan that waits for its slice', () => {
     const { barrier, call, scan, advance } = await afterLongScan();
     const read = jest.fn(() => advance(200));
     const earlier = [scan(read), scan(read), scan(read)];
-    const hasty = barrier.scan({ ...call, deadline: new Deadline(10) }, linearizable, 0, read);
+    const hasty = barrier.scan({ ...call, deadline: new Deadline(10) }, linearizable, read);
     await expect(hasty).rejects.toMatchObject({ code: 'OVERLOADED' });
     expect(read.mock.calls.length).toBeLessThan(earlier.length);
     await Promise.all(earlier);

@@ -1,14 +1,13 @@
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { decodeText, encodeText } from '../../../src/lib/bytes.js';
 import { Deadline } from '../../../src/services/context/request-context.js';
 import type { RequestContext } from '../../../src/services/context/request-context.js';
-import { Gateway } from '../../../src/services/gateway/gateway.js';
 import { linearizable } from '../../../src/services/gateway/read-barrier.js';
 import { KeyService } from '../../../src/services/kv/key.service.js';
 import { TxnService } from '../../../src/services/kv/txn.service.js';
 import { LeaseService } from '../../../src/services/lease/lease.service.js';
 import { LockService } from '../../../src/services/lock/lock.service.js';
-import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
+import { startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 
 let http: HttpHarness;
@@ -47,22 +46,7 @@ const withLostLock: Record<string, () => Promise<unknown>> = {
   release: () => http.app.get(LockService).release(call(), fenced.fence, null),
 };
 
-describe('at level 0', () => {
-  test.each(Object.entries({ ...withUnknownLease, ...withLostLock }))(
-    'a %s that older members cannot apply is not proposed',
-    async (_name, request) => {
-      const propose = jest.spyOn(http.raft, 'propose').mockClear();
-      await expect(request()).rejects.toMatchObject({ code: 'UPGRADE_PENDING' });
-      expect(propose).not.toHaveBeenCalled();
-    },
-  );
-
-  test('neither is such a command of the node itself', async () => {
-    const own = { command: { kind: 'lease', step: 'expire' } } as const;
-    const proposed = http.app.get(Gateway).proposeOwn(own, { timeoutMs: 1 }, { expired: () => null });
-    await expect(proposed).rejects.toMatchObject({ code: 'UPGRADE_PENDING' });
-  });
-
+describe('the services', () => {
   test('keys are written and read without a protocol', async () => {
     const keys = http.app.get(KeyService);
     const written = await keys.put(call(), { entries }, options);
@@ -72,12 +56,6 @@ describe('at level 0', () => {
       revision,
     ]);
     expect(read).toEqual(['1.10', written.revision]);
-  });
-});
-
-describe('at the highest level', () => {
-  beforeAll(() => {
-    raiseLevel(http.store);
   });
 
   test.each(Object.entries(withUnknownLease))('a %s with an unknown lease is refused', async (_name, request) => {

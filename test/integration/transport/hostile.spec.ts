@@ -138,24 +138,6 @@ describe('greetings', () => {
     expect(a.received).toEqual([]);
   });
 
-  // An older program would close the connection on which a message of an unknown type arrives.
-  it('of an older program keep from it the messages that it does not know', async () => {
-    const a = await start();
-    const socket = await dial(a);
-    const frames: number[] = [];
-    socket.on('data', (bytes: Buffer) => frames.push(bytes.length));
-    socket.write(frame(encodeHello(hello({ versions: { min: 1, max: 1 } }))));
-    await until(() => frames.length > 0, 'the greeting is answered');
-    const envelope = { from: 'a', fromInstance: 'a-disk', to: 'x', term: 1 };
-    const findings = { comparedIndex: 0, divergences: [] };
-    a.transport.send({ type: 'compareState', ...envelope, round: 1, index: 1, findings });
-    a.transport.send({ type: 'compareStateResponse', ...envelope, round: 1, index: 1, checksum: null });
-    a.transport.send({ type: 'timeoutNow', ...envelope });
-
-    await until(() => a.stats.framesSent === 1, 'what it knows is sent');
-    expect([...a.stats.dropped]).toEqual([['olderPeer', 2]]);
-  });
-
   it('of a program that speaks newer versions too are accepted', async () => {
     const a = await start();
     const newer = Buffer.concat([

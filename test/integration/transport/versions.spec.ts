@@ -6,6 +6,7 @@ import { ownVersions } from '../../../src/transport/wire/hello.js';
 import { encodeMessage, messageFormatVersion } from '../../../src/transport/wire/message-codec.js';
 import { until } from '../../support/eventually.js';
 import { LogLines, TestPeer } from './peers.js';
+import { levelMin } from '../../../src/services/gateway/required-level.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 
 /** What a program that is newer would send in place of a payload; called for each frame of one side. */
@@ -20,10 +21,13 @@ const newerHello: Rewrite = (payload, number) =>
   number === 0 ? payload.slice().fill(newerVersion, versionsAt, versionsAt + 2) : payload;
 
 /** A greeting of a program that speaks newer versions too. */
-const alsoNewerHello: Rewrite = (payload, number) => (number === 0 ? payload.with(versionsAt + 1, 9) : payload);
+const alsoNewerHello: Rewrite = (payload, number) =>
+  number === 0 ? payload.with(versionsAt + 1, newerVersion) : payload;
 
-/** A greeting of raftdb 0.1, which reads level 0 alone. */
-const olderHello: Rewrite = (payload, number) => (number === 0 ? payload.with(versionsAt + 1, 3) : payload);
+/** The greeting of a release on data of level 0, where it offers all versions up to its own. */
+function helloUpTo(max: number): Rewrite {
+  return (payload, number) => (number === 0 ? payload.with(versionsAt, 1).with(versionsAt + 1, max) : payload);
+}
 
 /** Messages of a form to come, behind a greeting of today. */
 const newerMessages: Rewrite = (payload, number) =>
@@ -120,16 +124,23 @@ describe('programs of different versions', () => {
   });
 
   it('that share one know which level the other reads, until one requires a later one', async () => {
-    const [a, b] = await dialAs(olderHello);
+    const [a, b] = await dialAs(helloUpTo(ownVersions.min));
     await a.sees('b', 'up');
-    expect(b.transport.readableLevel('a', 'a-disk')).toBe(0);
+    expect(b.transport.readableLevel('a', 'a-disk')).toBe(levelMin);
     expect(a.transport.readableLevel('b', 'b-disk')).toBe(levelMax);
     expect(a.transport.readableLevel('b', 'another-disk')).toBeNull();
 
-    b.transport.requireLevel(1);
+    b.transport.requireLevel(levelMax);
     sockets.forEach((socket) => socket.destroy());
     await until(() => b.stats.refused.has('protocolVersion'), 'b refuses the older program');
     await until(() => a.transport.readableLevel('b', 'b-disk') === 0, 'a knows that they share no version');
+  });
+
+  it.each([0, 7, levelMin])('from before the last release are refused on data of level %d', async (level) => {
+    const [a, b] = await dialAs(helloUpTo(ownVersions.min - 1));
+    b.transport.requireLevel(level);
+    await a.sees('b', 'down');
+    expect([[...b.stats.refused.keys()], b.greetings]).toEqual([['protocolVersion'], []]);
   });
 
   it('that share none are known to each other also when one of them has ended', async () => {

@@ -52,6 +52,7 @@ export class SingleNodeRaft implements Pick<
   | 'isInConfiguration'
   | 'onApplied'
   | 'recordWatched'
+  | 'recordEvent'
 > {
   /** Settable: what `status()` says. */
   phase: NodePhase = 'running';
@@ -253,6 +254,10 @@ export class SingleNodeRaft implements Pick<
 
   isConnectedTo(id: NodeId): boolean {
     return !this.unconnectedIds.includes(id);
+  }
+
+  recordEvent(): void {
+    // Nobody reads the events here.
   }
 
   /** See `RaftService.readableLevel`: there is no other member. */

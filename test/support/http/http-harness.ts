@@ -45,6 +45,8 @@ export interface HttpHarness {
 }
 
 interface HarnessOptions {
+  /** The feature level of the store. Default: the highest, as in a new cluster. */
+  readonly level?: number;
   readonly limits?: IdempotencyLimits;
   readonly tls?: NodeTls;
   readonly telemetry?: Telemetry;
@@ -55,10 +57,11 @@ interface HarnessOptions {
 /** Starts it; it listens only where `listen` of the application is called. */
 export async function startHttp(
   overrides: Partial<Settings> = {},
-  { limits, tls, telemetry, prepare }: HarnessOptions = {},
+  { level, limits, tls, telemetry, prepare }: HarnessOptions = {},
 ): Promise<HttpHarness> {
   const settings: Settings = { ...defaultSettings(), ...overrides };
   const store = new KeyValueStore(limits);
+  raiseLevel(store, level);
   const self = {
     id: settings.id,
     instanceId: 'instance-1',
@@ -80,9 +83,8 @@ export async function startHttp(
   return { app, server: adapter.server, raft, store, close: () => app.close() };
 }
 
-/** Raises the level of a store to the highest, as a new cluster does by itself. */
-export function raiseLevel(store: KeyValueStore): void {
-  const command = { kind: 'level', level: levelMax, revisionBump: 0 } as const;
+export function raiseLevel(store: KeyValueStore, level = levelMax): void {
+  const command = { kind: 'level', level, revisionBump: 0 } as const;
   store.apply({ index: 0, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
 }
 

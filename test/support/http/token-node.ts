@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
 import { digestOf, joinSecretFrom } from '../../../src/services/auth/credentials.js';
 import type { Settings } from '../../../src/config/table/settings.js';
-import { encodeCommand, levelMax } from '../../../src/state-machine/index.js';
+import { encodeCommand } from '../../../src/state-machine/index.js';
 import type { Command, Rule } from '../../../src/state-machine/index.js';
 import { startHttp } from './http-harness.js';
 import type { HttpHarness } from './http-harness.js';
@@ -28,9 +28,8 @@ export class TokenNode {
 
   private constructor(readonly http: HttpHarness) {}
 
-  static async start(settings: Partial<Settings> = {}, level: number = levelMax): Promise<TokenNode> {
-    const node = new TokenNode(await startHttp({ rootTokenFile: firstRootSecret, ...settings }));
-    await node.apply({ kind: 'level', level, revisionBump: 0 });
+  static async start(settings: Partial<Settings> = {}, level?: number): Promise<TokenNode> {
+    const node = new TokenNode(await startHttp({ rootTokenFile: firstRootSecret, ...settings }, { level }));
     await node.apply({ kind: 'rights', step: 'root', digest: digestOf(firstRootSecret), replaces: false });
     return node;
   }

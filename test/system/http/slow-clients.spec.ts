@@ -13,7 +13,7 @@ import type { RestServer } from '../../../src/http/server/rest-server.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import { NodeTls } from '../../../src/tls/node-tls.js';
-import { defaultSettings, raiseLevel, startHttp } from '../../support/http/http-harness.js';
+import { defaultSettings, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { exchange } from '../../support/http/raw-http.js';
 import { listenOnLoopback } from '../../support/ports.js';
@@ -36,7 +36,6 @@ const sockets: Socket[] = [];
 async function start(settings: Partial<Settings> = {}, tls = NodeTls.none): Promise<void> {
   const limits = { httpRequestBytesMax: 2 * MIB, httpResponseBytesMax: 2 * MIB, requestTimeoutMs: 30_000 };
   http = await startHttp({ ...limits, ...settings }, { tls });
-  raiseLevel(http.store);
   port = await listenOnLoopback(http.app);
   ({ budgets } = http.server);
   for (let key = 0; key < 6; key += 1) {

@@ -86,7 +86,7 @@ export class HealthController {
       'Responds once this node has completed a consistent read, which waits for an election. The client sends it when a response is overdue, to tell a failed node from a slow one.',
   })
   @ApiJsonResponse('The node serves requests.', probeSchema)
-  @ApiPublicProblems(['STARTING', 'NO_LEADER', 'NO_MEMBER', 'SHUTTING_DOWN', 'UPGRADE_PENDING', 'TIMEOUT'])
+  @ApiPublicProblems(['STARTING', 'NO_LEADER', 'NO_MEMBER', 'SHUTTING_DOWN', 'TIMEOUT'])
   @Get('probe')
   @RoutePolicy({ isPublic: true, isForProbes: true })
   async probe(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {

@@ -74,7 +74,7 @@ export class LockController {
   }
 }
 
-/** It is a header because older nodes ignore those, and refuse unknown parameters. @throws Problem INVALID_PARAMETER. */
+/** @throws Problem INVALID_PARAMETER. */
 function isLastAttempt({ headers }: ApiRequest, waitMs: number): boolean {
   const value = String(headers['raftdb-last-attempt'] ?? 'false').toLowerCase();
   if (value !== 'false' && (value !== 'true' || waitMs > 0)) {

@@ -5,8 +5,7 @@ import type { ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 
 /**
- * Null if the request has no Idempotency-Key. Any key is accepted, and different requests may share one: older nodes ignore the
- * header on these routes.
+ * Null if the request has no Idempotency-Key. Any key is accepted, and different requests may share one.
  *
  * @throws Problem INVALID_PARAMETER.
  */

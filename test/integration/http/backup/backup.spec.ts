@@ -10,7 +10,7 @@ import {
 import { at } from '../../../../src/lib/assert.js';
 import { NodeLifecycle } from '../../../../src/lifecycle/node-lifecycle.js';
 import { KeyValueStore, decodeCommand, encodeCommand } from '../../../../src/state-machine/index.js';
-import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { kept } from '../../../support/kept.js';
 
@@ -138,7 +138,6 @@ describe('a restore', () => {
   });
 
   it('leaves out what goes by itself, and ends all leases', async () => {
-    raiseLevel(http.store);
     const send = (method: 'POST' | 'GET', url: string, payload?: object) =>
       http.app.inject({ method, url, ...(payload && { payload }) });
     const { lease } = (await send('POST', '/lease', { ttl: '30s' })).json<{ lease: string }>();
@@ -281,7 +280,7 @@ describe('a backup that is no good is refused and changes nothing', () => {
     await refused(Buffer.from('{"a": 1}'));
     await refused(Buffer.concat([Buffer.from('SQLite format 3\0'), saved]));
     const newer = Buffer.from(saved);
-    newer[7] = 2;
+    newer[7] = 4;
     await refused(newer);
   });
 

@@ -40,13 +40,6 @@ test.each([true, false])('only the bearer of an admin token gets digests, if req
   expect(responses.map(({ statusCode }) => statusCode)).toEqual([401, 403, 403, 200]);
 });
 
-test('a cluster that can still be downgraded writes no backup that its former version cannot read', async () => {
-  node = await TokenNode.start({}, 7);
-  expect((await node.send('GET', '/backup?tokens=true', bearer(node.root))).json()).toMatchObject({
-    code: 'UPGRADE_PENDING',
-  });
-});
-
 test('a backup with tokens names level 8 at most, so that older versions can restore it', async () => {
   node = await TokenNode.start();
   const { rawPayload } = await node.send('GET', '/backup?tokens=true', bearer(node.root));

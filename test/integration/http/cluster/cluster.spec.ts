@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MembershipConflictError, RemovalRefusedError } from '../../../../src/consensus/callers/consensus.errors.js';
 import { Configuration } from '../../../../src/raft/index.js';
 import type { Member } from '../../../../src/raft/index.js';
+import { levelMin } from '../../../../src/services/gateway/required-level.js';
 import { levelMax } from '../../../../src/state-machine/index.js';
 import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
@@ -9,7 +10,7 @@ import type { HttpHarness } from '../../../support/http/http-harness.js';
 let http: HttpHarness;
 
 beforeEach(async () => {
-  http = await startHttp();
+  http = await startHttp({}, { level: levelMin });
 });
 
 afterEach(() => http.close());
@@ -19,7 +20,7 @@ function member(id: string, changes: Partial<Member> = {}): Member {
   return { id, instanceId: `i-${id}`, httpAddr: address, raftAddr: address, role: 'voter', promote: true, ...changes };
 }
 
-async function join(body: unknown, headers: Record<string, string> = {}) {
+async function join(body: unknown, headers: Record<string, string> = { 'raftdb-level': String(levelMin) }) {
   const payload = typeof body === 'string' ? body : JSON.stringify(body);
   return http.app.inject({ method: 'POST', url: '/join', payload, headers });
 }
@@ -32,7 +33,7 @@ describe('GET /cluster', () => {
       quota: { usedBytes: 0, limitBytes: expect.any(Number), limitedBy: null },
       nodeId: 'node01',
       leaderId: 'node01',
-      level: 0,
+      level: levelMin,
       levelHeldBackBy: ['n2', 'n3'],
       term: 3,
       commitIndex: 0,
@@ -195,8 +196,9 @@ describe('POST /join', () => {
     expect(http.raft.changes).toEqual([{ kind: 'join', member: { ...valid, promote: true }, replace: false }]);
   });
 
-  test('a node that reads no level is not let in, and learns which version it needs', async () => {
+  test('a node that cannot read the level is not let in, and learns which version it needs', async () => {
     raiseLevel(http.store);
+    expect((await join(valid, {})).statusCode).toBe(400);
     const response = await join(valid);
     expect([response.statusCode, response.json()]).toMatchObject([
       400,

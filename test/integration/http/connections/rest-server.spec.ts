@@ -7,7 +7,7 @@ import type { RestServer } from '../../../../src/http/server/rest-server.js';
 import { makeAuthority } from '../../../../src/tls/issue-certificates.js';
 import { NodeTls } from '../../../../src/tls/node-tls.js';
 import { until } from '../../../support/eventually.js';
-import { defaultSettings, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { defaultSettings, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
@@ -27,7 +27,6 @@ describe.each(['TCP', 'TLS'])('a reset releases all that a %s connection holds',
     await writeTlsFolder(folder, authority, ['127.0.0.1']);
     const settings = { ...defaultSettings(), ...(protocol === 'TLS' && { tlsDir: folder }) };
     http = await startHttp(settings, { tls: await NodeTls.open(settings) });
-    raiseLevel(http.store);
     for (const name of 'abcdefgh') {
       await http.app.inject({ method: 'PUT', url: `/key/${name}`, payload: `"${'x'.repeat(500_000)}"` });
     }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 let http: HttpHarness;
@@ -10,7 +10,6 @@ const labels = { __meta_raftdb_service: 'web', __meta_raftdb_id: 'a' };
 
 beforeEach(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
 });
 
 afterEach(() => http.close());

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { makeDocument } from '../../../../src/http/openapi/openapi.js';
+import { requestOf } from '../../../support/http/api-operations.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { exchange } from '../../../support/http/raw-http.js';
@@ -130,9 +131,9 @@ describe('caches between', () => {
   test('keep no answer without asking first', async () => {
     await http.app.inject({ method: 'PUT', url: '/key/cached', payload: '1' });
     const reads = Object.entries(makeDocument(http.app).paths).filter(([, methods]) => 'get' in methods);
-    // Several of these routes wait two seconds for a feature level.
+    const urlOf = (path: string) => requestOf('GET', path).url.replace('/other', '/cached');
     const responses = await Promise.all(
-      reads.map(async ([path]) => [path, await http.app.inject(path.replace('{path}', 'cached'))] as const),
+      reads.map(async ([path]) => [path, await http.app.inject(urlOf(path))] as const),
     );
     for (const [path, { headers }] of responses) {
       expect([path, headers['cache-control']]).toEqual([path, path === '/key/{path}' ? 'no-cache' : 'no-store']);

@@ -10,7 +10,7 @@ import {
 import { LockService } from '../../../../src/services/lock/lock.service.js';
 import { WatchService } from '../../../../src/services/watch/watch.service.js';
 import { until } from '../../../support/eventually.js';
-import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 
@@ -24,7 +24,6 @@ beforeEach(async () => {
     doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate', 'clearImmediate', 'setTimeout', 'clearTimeout'],
   });
   http = await startHttp();
-  raiseLevel(http.store);
   await ask('PUT', '/key/a', 1);
 });
 
@@ -154,8 +153,8 @@ describe('GET /probe', () => {
     expect(read.mock.calls).toEqual([[{ timeoutMs: 5000 }, 'quorum']]);
   });
 
-  test('fails below level 8, where an abandoned write could take effect late', async () => {
+  test('fails below the minimum level, where an abandoned write could take effect late', async () => {
     jest.spyOn(http.raft, 'level', 'get').mockReturnValue(7);
-    expect(await ask('GET', '/probe')).toMatchObject({ status: 503, body: { code: 'UPGRADE_PENDING' } });
+    expect(await ask('GET', '/probe')).toMatchObject({ status: 503, body: { code: 'STARTING' } });
   });
 });

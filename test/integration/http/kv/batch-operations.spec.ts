@@ -7,14 +7,13 @@ import type { Settings } from '../../../../src/config/table/settings.js';
 import { NoLeaderError } from '../../../../src/consensus/callers/consensus.errors.js';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
-import { batchLevel } from '../../../../src/state-machine/index.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
 
 let node: TokenNode;
 
-async function start(settings: Partial<Settings> = {}, level = batchLevel): Promise<void> {
-  node = await TokenNode.start(settings, level);
+async function start(settings: Partial<Settings> = {}): Promise<void> {
+  node = await TokenNode.start(settings);
 }
 
 afterEach(() => {
@@ -101,11 +100,6 @@ test.each([
   await start();
   expect((await send(puts(count))).statusCode).toBe(status);
   expect(node.http.store.revision()).toBe(status === 200 ? count : 0);
-});
-
-test('even an empty batch needs its level', async () => {
-  await start({}, batchLevel - 1);
-  expect((await send([])).json()).toMatchObject({ code: 'UPGRADE_PENDING' });
 });
 
 describe('a retry', () => {

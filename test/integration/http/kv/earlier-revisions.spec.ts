@@ -1,14 +1,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';
-import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 let http: HttpHarness;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
 });
 
 afterAll(() => http.close());
@@ -127,11 +126,4 @@ describe('the history of a key', () => {
       expect((await get(`/key/a?${query}`)).json()).toMatchObject({ code: 'INVALID_PARAMETER' });
     },
   );
-});
-
-test('a cluster below the level of the history says so', async () => {
-  const older = await startHttp();
-  const answer = await older.app.inject({ method: 'GET', url: '/key/a?revision=0&timeout=50ms' });
-  expect([answer.statusCode, answer.json()]).toMatchObject([503, { code: 'UPGRADE_PENDING' }]);
-  await older.close();
 });

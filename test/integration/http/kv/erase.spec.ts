@@ -1,5 +1,4 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { eraseLevel } from '../../../../src/state-machine/index.js';
 import { beginRestore, history } from '../../../support/digests/builders.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 
@@ -7,8 +6,8 @@ let node: TokenNode;
 
 afterEach(() => node.http.close());
 
-async function start(level?: number): Promise<void> {
-  node = await TokenNode.start({}, level);
+async function start(): Promise<void> {
+  node = await TokenNode.start();
   await node.apply(history(100_000));
 }
 
@@ -42,9 +41,4 @@ test('an erase is refused without an admin, a key or a quiet store, and with a c
   await node.apply(beginRestore('r'));
   expect(await send('POST', '/erase/k')).toMatchObject({ status: 409, code: 'RESTORE_IN_PROGRESS' });
   expect(node.http.store.erasedIndex).toBe(0);
-});
-
-test('an erase waits for its level', async () => {
-  await start(eraseLevel - 1);
-  expect(await send('POST', '/erase/k?timeout=1ms')).toMatchObject({ status: 503, code: 'UPGRADE_PENDING' });
 });

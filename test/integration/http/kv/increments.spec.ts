@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { incrementLevel } from '../../../../src/state-machine/index.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 
 let node: TokenNode;
@@ -110,12 +109,6 @@ describe.each<[string, (members?: Members, token?: string) => Promise<Body>]>([
       { code: 'LOCK_LOST' },
       { value: 1 },
     ]);
-  });
-
-  test('is refused below its feature level', async () => {
-    await node.http.close();
-    node = await TokenNode.start({}, incrementLevel - 1);
-    expect([await add(), await stored()]).toMatchObject([{ code: 'UPGRADE_PENDING' }, { code: 'KEY_NOT_FOUND' }]);
   });
 });
 

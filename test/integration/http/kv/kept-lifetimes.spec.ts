@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { keptLifetimeLevel } from '../../../../src/state-machine/index.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 
 let node: TokenNode;
@@ -35,16 +34,4 @@ describe.each<[string, (more: Record<string, string>, token?: string) => Promise
     await put({ ttl: '1s' }, writer);
     expect(await send('GET', '/key/k?meta=true')).toMatchObject({ version: 2, lease });
   });
-
-  test('is refused below its feature level', async () => {
-    node = await TokenNode.start({}, keptLifetimeLevel - 1);
-    expect(await put({})).toMatchObject({ code: 'UPGRADE_PENDING' });
-    expect(await send('GET', '/key/k')).toMatchObject({ code: 'KEY_NOT_FOUND' });
-  });
-});
-
-test('the other writes of a batch succeed below that level', async () => {
-  node = await TokenNode.start({}, keptLifetimeLevel - 1);
-  const { results } = await send('POST', '/batch', { operations: [operation(), operation({ keepTtl: false })] });
-  expect(results).toMatchObject([{ code: 'UPGRADE_PENDING' }, { revision: 1 }]);
 });

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Random } from '../../../../src/lib/random.js';
-import { bytesLevel, encodeCommand } from '../../../../src/state-machine/index.js';
 import { oddFiles, randomFile } from '../../../support/files.js';
-import { asking, passTime, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, passTime, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 const valueBytesMax = 8192;
@@ -15,7 +14,6 @@ const ask = asking(() => http);
 
 beforeAll(async () => {
   http = await startHttp({ valueBytesMax });
-  raiseLevel(http.store);
 });
 
 afterAll(() => http.close());
@@ -155,7 +153,6 @@ describe('bytes in JSON', () => {
 
   test('survive a backup and a restore', async () => {
     const other = await startHttp();
-    raiseLevel(other.store);
     await other.app.inject({ method: 'POST', url: '/restore', payload: (await get('/backup')).rawPayload });
     const read = await other.app.inject('/key/shown/b?raw=true');
     await other.close();
@@ -204,26 +201,10 @@ describe('a transaction', () => {
 
 test('a page of bytes ends by the size of its JSON', async () => {
   const node = await startHttp();
-  raiseLevel(node.store);
   for (const key of '1234567') {
     await put(key, Buffer.alloc(1024 * 1024), {}, node);
   }
   const page = await node.app.inject('/key');
   await node.close();
   expect(page.json()).toMatchObject({ next: '5' });
-});
-
-test('before their level bytes wait for the upgrade, and texts do not', async () => {
-  const node = await startHttp();
-  const command = { kind: 'level', level: bytesLevel - 1, revisionBump: 0 } as const;
-  await node.raft.propose(encodeCommand({ idempotency: null, command }), { timeoutMs: 1000 });
-  const nested = (part: object) => asking(() => node)('POST', '/txn', { else: [{ op: 'txn', ...part }] });
-  const codes = [
-    (await put('a', 'text', {}, node)).statusCode,
-    (await put('a', binary, {}, node)).json<{ code: string }>().code,
-    (await nested({ if: [{ key: 'a', ...encoded }] })).body.code,
-    (await nested({ then: [{ op: 'put', key: 'a', ...encoded }] })).body.code,
-  ];
-  await node.close();
-  expect(codes).toEqual([200, 'UPGRADE_PENDING', 'UPGRADE_PENDING', 'UPGRADE_PENDING']);
 });

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { Configuration } from '../../../../src/raft/index.js';
-import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { transactionExamples } from '../../../../src/http/routes/kv/txn-examples.js';
-import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { kept } from '../../../support/kept.js';
 
@@ -16,7 +15,6 @@ let http: HttpHarness;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
 });
 
 afterAll(() => http.close());
@@ -334,38 +332,8 @@ test('sends clients to the leader if they ask for it', async () => {
   await following.close();
 });
 
-test('a cluster with older members refuses it', async () => {
-  const old = await startHttp();
-  const answer = await old.app.inject({
-    method: 'POST',
-    url: '/txn?timeout=50ms',
-    payload: JSON.stringify({ then: [put('a')] }),
-  });
-  expect(answer.json()).toMatchObject({ status: 503, code: 'UPGRADE_PENDING' });
-  expect(old.raft.lastCommand).toBeNull();
-  await old.close();
-});
-
-test('at level 4 only a transaction that could crash an older member is refused', async () => {
-  const mixed = await startHttp();
-  const command = { kind: 'level', level: 4, revisionBump: 0 } as const;
-  mixed.store.apply({ index: 0, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
-  const withElses = async (count: number): Promise<unknown> => {
-    const inner = Array<object>(count).fill({ op: 'txn', else: [{ op: 'get', key: 'a' }] });
-    const payload = JSON.stringify({ then: [{ op: 'deletePrefix', prefix: 'p' }, ...inner] });
-    return (await mixed.app.inject({ method: 'POST', url: '/txn?timeout=50ms', payload })).json();
-  };
-  expect(await withElses(63)).toMatchObject({ status: 503, code: 'UPGRADE_PENDING' });
-  expect(mixed.raft.lastCommand).toBeNull();
-  expect(await withElses(15)).toMatchObject({ succeeded: true });
-  raiseLevel(mixed.store);
-  expect(await withElses(63)).toMatchObject({ succeeded: true });
-  await mixed.close();
-});
-
 test('the examples of the explorer run on an empty store, one after the other', async () => {
   const empty = await startHttp();
-  raiseLevel(empty.store);
   for (const [name, { value }] of Object.entries(transactionExamples)) {
     const answer = await empty.app.inject({ method: 'POST', url: '/txn', payload: JSON.stringify(value) });
     expect([name, answer.json()]).toEqual([name, expect.objectContaining({ succeeded: true })]);

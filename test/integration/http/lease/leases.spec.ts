@@ -1,12 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { asking, passTime, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, passTime, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 let http: HttpHarness;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
 });
 
 afterAll(() => http.close());

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { QuotaService } from '../../../../src/services/quota/quota.service.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
-import { asking, passTime, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, passTime, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 let http: HttpHarness;
@@ -9,7 +9,6 @@ const ask = asking(() => http);
 
 beforeEach(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
   const capacity = { id: 'node01', storeBytes: 16_384, idempotencyBytes: 16_384, historyBytes: 0 };
   const data = encodeCommand({ idempotency: null, command: { kind: 'quota', step: 'announce', capacity } });
   await http.raft.propose(data, { timeoutMs: 1000 });

@@ -123,9 +123,7 @@ describe('a cluster with a quota', () => {
   });
 });
 
-it('below the level of quotas, a node refuses growth once it is above its own limit', async () => {
-  await http.app.get(QuotaService).run();
-  expect(http.raft.lastCommand).toBeNull();
+it('while the cluster has no quota, a node refuses growth once it is above its own limit', async () => {
   await write('a', 'b', 'c', 'd', 'e', 'f');
   expect((await ask('PUT', '/key/g', value)).body).toMatchObject({ status: 507, usedBytes: 60_000 });
   expect((await ask('PUT', '/key/a', 1)).status).toBe(200);

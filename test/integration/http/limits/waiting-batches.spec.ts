@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { Admission } from '../../../../src/services/gateway/admission.js';
 import { until } from '../../../support/eventually.js';
-import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 const KIB = 1024;
@@ -14,7 +14,6 @@ const ask = asking(() => http);
 
 beforeEach(async () => {
   http = await startHttp({ proposalsPendingMax: 2, httpRequestBytesMax: 1024 * KIB, requestTimeoutMs: 600_000 });
-  raiseLevel(http.store);
 });
 
 afterEach(() => http.close());

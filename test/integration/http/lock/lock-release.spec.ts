@@ -1,14 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { digestOf } from '../../../../src/services/auth/credentials.js';
-import { encodeCommand, lockReleaseLevel } from '../../../../src/state-machine/index.js';
-import type { Command } from '../../../../src/state-machine/index.js';
+import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { asking, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 const secret = 'a'.repeat(32);
 const root = { authorization: `Bearer root.${secret}` };
 
-describe.each([lockReleaseLevel - 1, lockReleaseLevel])('a release at level %d', (level) => {
+describe('a release', () => {
   let http: HttpHarness;
   let owner: typeof root;
   let lease: string;
@@ -26,13 +25,8 @@ describe.each([lockReleaseLevel - 1, lockReleaseLevel])('a release at level %d',
 
   beforeEach(async () => {
     http = await startHttp();
-    const commands: Command[] = [
-      { kind: 'level', level, revisionBump: 0 },
-      { kind: 'rights', step: 'root', digest: digestOf(secret), replaces: false },
-    ];
-    for (const command of commands) {
-      http.store.apply({ index: 0, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
-    }
+    const command = { kind: 'rights', step: 'root', digest: digestOf(secret), replaces: false } as const;
+    http.store.apply({ index: 0, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
     owner = await token('billing', 'billing/');
     const { body } = await ask('POST', '/lock/locks/job', { ttl: '1m' }, owner);
     lease = String(body.lease);

@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { until } from '../../../support/eventually.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
-import { asking, passTime, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, passTime, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 
@@ -13,7 +13,6 @@ let http: HttpHarness;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
 });
 
 afterAll(() => http.close());
@@ -205,7 +204,6 @@ test.each([
 
 test('a node that stops refuses the requests that wait, and takes their places back', async () => {
   const stopped = await startHttp();
-  raiseLevel(stopped.store);
   const request = (wait: string) =>
     stopped.app.inject({ method: 'POST', url: `/lock/a?wait=${wait}`, payload: { ttl: '30s' } });
   const { fence } = (await request('1s')).json<{ fence: number }>();

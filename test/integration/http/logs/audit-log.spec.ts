@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { RemovalRefusedError } from '../../../../src/consensus/callers/consensus.errors.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
-import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
 
@@ -16,7 +16,6 @@ beforeAll(async () => {
   folder = temporaryFolder();
   auditFile = join(folder, 'audit.log');
   http = await startHttp({ auditFile });
-  raiseLevel(http.store);
 });
 
 afterAll(async () => {
@@ -79,7 +78,6 @@ it('a waiter has a second line once it gets the lock', async () => {
 it('the outcome of a refusal is the code of its response, also in a batch', async () => {
   const file = join(folder, 'refusals.log');
   const full = await startHttp({ auditFile: file });
-  raiseLevel(full.store);
   const ask = asking(() => full);
   const large = 'x'.repeat(600_000);
   await ask('PUT', '/key/large', large);

@@ -9,7 +9,7 @@ import { LockService } from '../../../../src/services/lock/lock.service.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { RequestLog } from '../../../../src/telemetry/request-log.js';
 import { Telemetry } from '../../../../src/telemetry/telemetry.js';
-import { defaultSettings, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { defaultSettings, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { exchange } from '../../../support/http/raw-http.js';
 import { listenOnLoopback } from '../../../support/ports.js';
@@ -168,7 +168,6 @@ async function start(overrides: Partial<Settings> = {}): Promise<void> {
   };
   const log = new RequestLog(settings, { write, close: () => Promise.resolve() });
   http = await startHttp(settings, { telemetry: new Telemetry(log, null, 1000) });
-  raiseLevel(http.store);
   port = await listenOnLoopback(http.app);
 }
 

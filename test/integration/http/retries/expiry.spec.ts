@@ -20,7 +20,6 @@ const rejection = (members = {}) => ({
 
 async function start(settings: Partial<Settings> = {}) {
   http = await startHttp(settings);
-  raiseLevel(http.store);
   await passTime(http, 1000);
 }
 
@@ -57,34 +56,22 @@ test.each([
   });
 });
 
-test.each(['0', '1@cluster-1'])('below level 8, the expiry %s stays out of the log', async (expiry) => {
+test('a new cluster rejects the writes of its predecessor', async () => {
   http = await startHttp();
-  expect([(await put(expiry)).status, http.raft.lastCommand?.expiresMs]).toEqual([200, undefined]);
+  expect([await put('2000@cluster-0'), http.store.revision()]).toMatchObject([rejection(), 0]);
 });
 
-test('below level 8, a restore asks the leader for the level only once', async () => {
-  http = await startHttp();
-  const payload = (await http.app.inject('/backup')).rawPayload;
-  const read = jest.spyOn(http.raft, 'read');
-  const restore = () =>
-    http.app.inject({ method: 'POST', url: '/restore', headers: { 'raftdb-expiry': '0' }, payload });
-  expect([(await restore()).statusCode, read.mock.calls.length]).toEqual([200, 1]);
-  expect([(await restore()).statusCode, read.mock.calls.length]).toEqual([200, 2]);
-});
-
-test('a new cluster rejects the writes of its predecessor before it has a level', async () => {
-  http = await startHttp();
-  expect([await put('2000@cluster-0'), http.raft.lastCommand]).toMatchObject([rejection(), null]);
-});
-
-test.each(['0', '1@cluster-1'])('a node that lags behind level 8 does not ignore the expiry %s', async (expiry) => {
-  http = await startHttp();
-  jest.spyOn(http.raft, 'read').mockImplementation(() => {
-    raiseLevel(http.store);
-    return Promise.resolve();
-  });
-  expect(await put(expiry)).toMatchObject(rejection());
-});
+test.each(['0', '1@cluster-1'])(
+  'a node that lags behind the first level does not ignore the expiry %s',
+  async (expiry) => {
+    http = await startHttp({}, { level: 0 });
+    jest.spyOn(http.raft, 'read').mockImplementation(() => {
+      raiseLevel(http.store);
+      return Promise.resolve();
+    });
+    expect(await put(expiry)).toMatchObject(rejection());
+  },
+);
 
 test.each([new OverloadedError(''), new StorageFullError('')])(
   'a full log still tells a time: $code',

@@ -7,7 +7,7 @@ import { queueMsMax } from '../../../../src/services/context/request-context.js'
 import { Admission } from '../../../../src/services/gateway/admission.js';
 import { ENGINE } from '../../../../src/services/validation/engine.js';
 import type { Engine } from '../../../../src/services/validation/engine.js';
-import { asking, raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { asking, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 let http: HttpHarness;
@@ -18,7 +18,6 @@ beforeEach(async () => {
   // Fake timers do not replace the scheduler's clock. After a slow step it would rest on a timer that stands still.
   jest.spyOn(MonotonicClock.prototype, 'nowMs').mockReturnValue(0);
   http = await startHttp({ proposalsPendingMax: 2, requestTimeoutMs: 600_000 });
-  raiseLevel(http.store);
   await ask('PUT', '/schema?prefix=a', { type: 'string' });
 });
 

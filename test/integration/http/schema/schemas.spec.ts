@@ -169,8 +169,3 @@ test('only a nested schema gets a warning for required', async () => {
   expect(await dryRun(true)).toMatchObject({ warnings: [expect.stringContaining('each key is checked alone')] });
   expect(await dryRun(false)).toMatchObject({ warnings: [] });
 });
-
-test('schemas need their feature level', async () => {
-  jest.spyOn(node.http.raft, 'level', 'get').mockReturnValue(schemaLevel - 1);
-  expect(await send('PUT /schema?key=a&timeout=50ms', true)).toMatchObject({ code: 'UPGRADE_PENDING' });
-});

@@ -64,9 +64,9 @@ test('a session cookie works at another node, whatever secret that was started w
   expect(statusCode).toBe(200);
 });
 
-describe.each([4, 5])('a lagging node at level %i', (level) => {
+describe('a lagging node', () => {
   test.each(endings)('refuses a token once it has caught up: %s', async (ending) => {
-    const lagging = await TokenNode.start({}, level);
+    const lagging = await TokenNode.start();
     const { raft } = lagging.http;
     const statuses: number[] = [];
     const reads = [

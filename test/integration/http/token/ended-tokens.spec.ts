@@ -15,8 +15,8 @@ async function keepaliveUrl(token: string): Promise<string> {
   return `/lease/${granted.json<{ lease: string }>().lease}/keepalive`;
 }
 
-test.each([4, 5])('at level %i a retry is not applied again after its optional token expired', async (level) => {
-  node = await TokenNode.start({}, level);
+test('a retry is not applied again after its optional token expired', async () => {
+  node = await TokenNode.start();
   await node.require(false);
   const token = await node.tokenFor('expired');
   const headers = { ...bearer(token), 'idempotency-key': 'once' };
@@ -27,8 +27,8 @@ test.each([4, 5])('at level %i a retry is not applied again after its optional t
   expect(node.http.store.revision()).toBe(2);
 });
 
-test.each([4, 5])('at level %i a lagging node renews no lease for a replaced root token', async (level) => {
-  node = await TokenNode.start({}, level);
+test('a lagging node renews no lease for a replaced root token', async () => {
+  node = await TokenNode.start();
   const {
     root,
     http: { raft },

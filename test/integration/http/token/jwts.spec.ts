@@ -6,7 +6,7 @@ import { AuditLog } from '../../../../src/services/auth/audit-log.js';
 import { identityName } from '../../../../src/services/jwt/identity.js';
 import { refreshGapMs } from '../../../../src/services/jwt/issuer.js';
 import { LockService } from '../../../../src/services/lock/lock.service.js';
-import { bindingLevel, KeyValueStore } from '../../../../src/state-machine/index.js';
+import { KeyValueStore } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
 import { inSeconds, newKey, TestIssuer } from '../../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
@@ -232,7 +232,7 @@ test.each([
   expect(await statusOf(issuer.jwt())).toBe(200);
 });
 
-test('a binding survives a snapshot, has no secret, and needs a configured issuer and its level', async () => {
+test('a binding survives a snapshot, has no secret, and needs a configured issuer', async () => {
   await start();
   const loaded = new KeyValueStore();
   const reader = loaded.startRestore();
@@ -254,6 +254,4 @@ test('a binding survives a snapshot, has no secret, and needs a configured issue
     ).json();
   expect(await create(issuer.url)).toMatchObject({ token: '', binding: { issuer: 'sso' } });
   expect(await create('other')).toMatchObject({ code: 'INVALID_PARAMETER' });
-  jest.spyOn(node.http.raft, 'level', 'get').mockReturnValue(bindingLevel - 1);
-  expect(await create('sso')).toMatchObject({ code: 'UPGRADE_PENDING' });
 });

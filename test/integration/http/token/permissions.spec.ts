@@ -3,7 +3,7 @@ import { digestOf, joinSecretFrom } from '../../../../src/services/auth/credenti
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, Rule } from '../../../../src/state-machine/index.js';
 import { operations, requestOf, statusOf } from '../../../support/http/api-operations.js';
-import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
 const rootSecret = 'r'.repeat(40);
@@ -13,7 +13,6 @@ let http: HttpHarness;
 
 beforeAll(async () => {
   http = await startHttp({ rootTokenFile: rootSecret });
-  raiseLevel(http.store);
   apply({ kind: 'rights', step: 'root', digest: digestOf(rootSecret), replaces: false });
 });
 
@@ -260,7 +259,6 @@ describe('a node that does not know yet that tokens are required', () => {
   /** It learns that with whatever it hears of the leader. */
   async function lagging(unknown: readonly CommandEnvelope[] = missing): Promise<HttpHarness> {
     const node = await startHttp();
-    raiseLevel(node.store);
     node.store.apply({ index: 0, timeMs: 0, data: encodeCommand({ idempotency: null, command: putOf('app/a') }) });
     const rest = [...unknown];
     const catchUp = (): void => {

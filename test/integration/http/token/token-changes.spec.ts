@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
-import { passTime, raiseLevel } from '../../../support/http/http-harness.js';
+import { passTime } from '../../../support/http/http-harness.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 
 const admin = [{ access: 'admin' }];
@@ -66,19 +66,18 @@ test('a secret in place of an id reaches neither the Raft log, the audit log nor
   expect(texts.filter((text) => text.includes(secret))).toEqual([]);
 });
 
-describe.each([4, 5])('POST /token with an Idempotency-Key at level %i', (level) => {
+describe('POST /token with an Idempotency-Key', () => {
   test('creates one token, and a retry gets it again', async () => {
-    node = await TokenNode.start({}, level);
+    node = await TokenNode.start();
     const first = await create();
     expect(await create()).toEqual(first);
     expect(node.http.store.peek().auth.tokens.size).toBe(2);
     expect(await statusWith(first.token)).toBe(200);
-    // Nodes of level 4 remember nothing, and all states must be equal.
-    expect(node.http.store.peek().idempotency.entryCount).toBe(level === 4 ? 0 : 1);
+    expect(node.http.store.peek().idempotency.entryCount).toBe(1);
   });
 
   test('creates another one for another key or body', async () => {
-    node = await TokenNode.start({}, level);
+    node = await TokenNode.start();
     await create();
     await create(newToken, 'other');
     await create({ ...newToken, rules: reader });
@@ -86,7 +85,7 @@ describe.each([4, 5])('POST /token with an Idempotency-Key at level %i', (level)
   });
 
   test('never brings a revoked secret back', async () => {
-    node = await TokenNode.start({}, level);
+    node = await TokenNode.start();
     const { token } = await create();
     await node.end(token, 'revoked');
     await passTime(node.http, 3_600_000);
@@ -95,19 +94,11 @@ describe.each([4, 5])('POST /token with an Idempotency-Key at level %i', (level)
   });
 
   test('does not show the secret to a caller with another token of the same name', async () => {
-    node = await TokenNode.start({}, level);
+    node = await TokenNode.start();
     const { token } = await create();
     await node.end(node.root, 'replaced root');
     expect((await send('POST', '/token', newToken)).body).not.toContain(token);
   });
-});
-
-test('a retry at level 5 gets the token that was created at level 4', async () => {
-  node = await TokenNode.start({}, 4);
-  const first = await create();
-  raiseLevel(node.http.store);
-  expect(await create()).toEqual(first);
-  expect(node.http.store.peek().auth.tokens.size).toBe(2);
 });
 
 test('concurrent attempts create one token', async () => {

@@ -5,7 +5,7 @@ import { WatchHub } from '../../../../src/services/watch/hub/hub.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
-import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
+import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 import { EventReader } from '../../../support/watch/events.js';
@@ -16,7 +16,6 @@ let origin: string;
 
 beforeAll(async () => {
   http = await startHttp();
-  raiseLevel(http.store);
   await listenOnLoopback(http.app);
   origin = await http.app.getUrl();
 });

@@ -76,9 +76,8 @@ export class LeaseServer {
     onEnd: (held: Held | null) => void,
   ): void {
     const sinceMs = this.nowMs();
-    const { canWithdraw } = this.requests;
     this.run(envelope, (result) => {
-      if (result?.kind === 'locked' && canWithdraw && isGone()) {
+      if (result?.kind === 'locked' && isGone()) {
         this.requests.leave({ ...envelope.command, lease: result.lease });
       }
       if (result?.kind !== 'lockHeld' || !result.isWaiting) {

@@ -1,4 +1,4 @@
-import { encodeCommand, levelMax, lockAttemptsLevel } from '../../../../src/state-machine/index.js';
+import { encodeCommand, levelMax } from '../../../../src/state-machine/index.js';
 import { lockNames } from '../checkers/lease-watch.js';
 import { areClocksShifted } from '../parameters.js';
 import type { SimCluster } from '../sim-cluster.js';
@@ -11,10 +11,6 @@ import { LeaseClient } from './lease-client.js';
 import { LeaseServer } from './lease-server.js';
 import { Tenant } from './tenant.js';
 import { Worker } from './worker.js';
-
-/** Share of the runs that begin below `lockAttemptsLevel`, and the mean time until it is raised, in milliseconds of the log. */
-const upgradingRate = 0.5;
-const upgradeMs = 60_000;
 
 /** Everybody who uses leases and locks in a run, and the level that this needs. */
 export class Leases {
@@ -61,13 +57,7 @@ export class Leases {
       this.servers.set(process, new LeaseServer(process));
     };
     this.cluster.running.forEach(this.cluster.onStarted);
-    const isUpgrading = this.world.random.leases.chance(upgradingRate);
-    this.raiseLevel(isUpgrading ? lockAttemptsLevel - 1 : levelMax);
-    if (isUpgrading) {
-      this.client('operator').later(upgradeMs, () => {
-        this.raiseLevel(levelMax);
-      });
-    }
+    this.raiseLevel();
     for (let number = 1; number <= leases.workers; number += 1) {
       new Worker(this.client(`worker${number}`), lockNames(leases)).run();
     }
@@ -84,20 +74,20 @@ export class Leases {
   }
 
   /** A cluster without older programs has the level from its first leader on; the others are raised by `Upgrades`. */
-  private raiseLevel(level: number): void {
+  private raiseLevel(): void {
     const { timeline, parameters } = this.world;
     timeline.after(electionTimeoutMs(parameters), () => {
       const leader = this.cluster.leaders.find(({ phase }) => phase === 'running');
-      if (parameters.olderNodes.length > 0 || (leader?.stateMachine.level ?? 0) >= level) {
+      if (parameters.olderNodes.length > 0 || (leader?.stateMachine.level ?? 0) >= levelMax) {
         return;
       }
       if (leader !== undefined) {
         const ignore = (): void => undefined;
-        const command = { kind: 'level', level, revisionBump: 0 } as const;
+        const command = { kind: 'level', level: levelMax, revisionBump: 0 } as const;
         const content = { kind: 'command', data: encodeCommand({ idempotency: null, command }) } as const;
         leader.propose(content, { resolve: ignore, reject: ignore }, 1_000);
       }
-      this.raiseLevel(level);
+      this.raiseLevel();
     });
   }
 }

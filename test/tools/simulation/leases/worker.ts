@@ -1,6 +1,5 @@
 import { encodeText } from '../../../../src/lib/bytes.js';
 import type { AcquireCommand } from '../../../../src/services/lock/waiting-requests.js';
-import { lockAttemptsLevel } from '../../../../src/state-machine/index.js';
 import type { CommandEnvelope } from '../../../../src/state-machine/index.js';
 import { exponential, pick, pickWeighted, uniform } from '../../../support/draw.js';
 import type { LeaseClient } from './lease-client.js';
@@ -125,12 +124,10 @@ export class Worker {
         client.world.coverage.add('lockAskedAgain');
         this.acquire({ ...request, command: { ...request.command, asker: client.drawNumber() } });
       } else {
-        if (server.process.stateMachine.level >= lockAttemptsLevel) {
-          client.ask({
-            ...request,
-            command: { ...request.command, waits: false, isLast: true, asker: client.drawNumber() },
-          });
-        }
+        client.ask({
+          ...request,
+          command: { ...request.command, waits: false, isLast: true, asker: client.drawNumber() },
+        });
         this.run();
       }
     });

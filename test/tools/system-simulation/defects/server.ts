@@ -77,8 +77,8 @@ export const serverDefects: readonly Defect[] = [
     edits: [
       {
         file: 'src/cluster/level/level-monitor.ts',
-        before: 'commonLevel(this.memberLevels())',
-        after: 'commonLevel(this.memberLevels()) - 1',
+        before: 'level: target, revisionBump: 0',
+        after: 'level: Math.min(target, levelMax - 1), revisionBump: 0',
       },
     ],
     check: 'level',
