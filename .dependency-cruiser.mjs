@@ -74,8 +74,8 @@ const rooms = {
   cluster: [
     'dto',
     'client',
-    'level',
     'bootstrap',
+    'level',
     'recovery',
     'alarms',
     'warnings',

@@ -27,7 +27,6 @@ export const waitingProblems: readonly ProblemCode[] = [
 /** Of every request that changes a lease or a lock. */
 export const leaseWriteProblems: readonly ProblemCode[] = [
   ...waitingProblems,
-  'UPGRADE_PENDING',
   'CROSS_SITE',
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',

@@ -65,7 +65,7 @@ export function ApiBackup(): MethodDecorator {
       },
       content: { 'application/octet-stream': { schema: schemaRef(backupSchema) } },
     }),
-    ApiProblems([...waitingProblems, 'INVALID_LEVEL', 'UPGRADE_PENDING']),
+    ApiProblems([...waitingProblems, 'INVALID_LEVEL']),
   );
 }
 
@@ -94,7 +94,6 @@ export function ApiRestore(): MethodDecorator {
     ApiProblems([
       ...waitingProblems,
       'INVALID_BACKUP',
-      'UPGRADE_PENDING',
       'VALUE_TOO_LARGE',
       'CROSS_SITE',
       'REQUEST_TIMEOUT',

@@ -25,7 +25,6 @@ import { keepTtlDescription, listSchema, readExamples, readSchema, valueSchema, 
 import { BINARY_TYPE } from './raw-values.js';
 
 const readProblems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'];
-const pastProblems: readonly ProblemCode[] = ['REVISION_GONE', 'UPGRADE_PENDING'];
 /** Errors of every write of keys. */
 export const writeProblems: readonly ProblemCode[] = [
   ...waitingProblems,
@@ -35,7 +34,6 @@ export const writeProblems: readonly ProblemCode[] = [
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',
   'LOCK_LOST',
-  'UPGRADE_PENDING',
 ];
 /** Errors of every body with values. */
 export const valueProblems: readonly ProblemCode[] = ['VALUE_TOO_LARGE', 'SCHEMA_VIOLATION', ...bodyProblems];
@@ -113,7 +111,7 @@ export function ApiListKeys(): MethodDecorator {
     ApiRevision('Pass the `revision` of the first page with later pages for a consistent listing.'),
     ApiRead(),
     ApiJsonResponse('A page of keys, or their count.', listSchema, readHeaders),
-    ApiProblems([...readProblems, ...pastProblems, 'INVALID_KEY']),
+    ApiProblems([...readProblems, 'REVISION_GONE', 'INVALID_KEY']),
   );
 }
 
@@ -227,7 +225,7 @@ function ApiReadOneKey(): MethodDecorator {
       description: 'The key still has this entity tag.',
       headers: keyHeaders,
     }),
-    ApiProblems([...readProblems, ...pastProblems, 'INVALID_KEY', 'KEY_NOT_FOUND', 'CONDITION_FAILED'], {
+    ApiProblems([...readProblems, 'REVISION_GONE', 'INVALID_KEY', 'KEY_NOT_FOUND', 'CONDITION_FAILED'], {
       KEY_NOT_FOUND: readHeaders,
       CONDITION_FAILED: etag,
     }),

@@ -13,11 +13,8 @@ import {
   schemaRef,
   waitingProblems,
 } from '../../index.js';
-import type { ProblemCode } from '../../index.js';
 import { deletedSchema } from '../shared/common.dto.js';
 import { leaseBodySchema, leaseDetailsSchema, leasePageSchema, leaseSchema } from './lease.dto.js';
-
-const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING'];
 
 /** `POST /lease`. */
 export function ApiGrantLease(): MethodDecorator {
@@ -52,7 +49,7 @@ export function ApiShowLease(): MethodDecorator {
     ApiLeaseId(),
     ApiReadLevel(),
     ApiJsonResponse('The lease.', leaseDetailsSchema),
-    ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT', 'LEASE_NOT_FOUND']),
+    ApiProblems([...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT', 'LEASE_NOT_FOUND']),
   );
 }
 
@@ -68,7 +65,7 @@ export function ApiListLeases(): MethodDecorator {
     ApiOption('after', 'Only leases after this ID.', { type: 'string' }),
     ApiReadLevel(),
     ApiJsonResponse('A page of leases.', leasePageSchema),
-    ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT']),
+    ApiProblems([...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT']),
   );
 }
 

@@ -64,7 +64,7 @@ export class LockListController {
   })
   @ApiReadLevel()
   @ApiJsonResponse('A page of locks.', lockPageSchema)
-  @ApiProblems([...waitingProblems, 'UPGRADE_PENDING', 'INVALID_KEY', 'INVALID_LEVEL', 'TIMEOUT'])
+  @ApiProblems([...waitingProblems, 'INVALID_KEY', 'INVALID_LEVEL', 'TIMEOUT'])
   @Get()
   @RoutePolicy({ access: 'token' })
   listLocks(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {

@@ -22,7 +22,7 @@ import type { ProblemCode } from '../../index.js';
 import { holderSchema, writtenSchema } from '../shared/common.dto.js';
 import { lockBodySchema, lockSchema } from './lock.dto.js';
 
-const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING', 'INVALID_KEY'];
+const problems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_KEY'];
 const writeProblems: readonly ProblemCode[] = [...leaseWriteProblems, 'INVALID_KEY', 'LOCK_LOST'];
 
 /** `POST /lock/{path}`. */

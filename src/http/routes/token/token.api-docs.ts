@@ -17,7 +17,6 @@ import type { ProblemCode } from '../../index.js';
 
 const changeProblems: readonly ProblemCode[] = [
   ...waitingProblems,
-  'UPGRADE_PENDING',
   'CROSS_SITE',
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',

@@ -72,6 +72,6 @@ export function ApiWatch(): MethodDecorator {
         'application/x-ndjson': { schema: schemaRef(eventLinesSchema) },
       },
     }),
-    ApiProblems([...waitingProblems, 'TIMEOUT', 'INVALID_LEVEL', 'INVALID_KEY', 'REVISION_GONE', 'UPGRADE_PENDING']),
+    ApiProblems([...waitingProblems, 'TIMEOUT', 'INVALID_LEVEL', 'INVALID_KEY', 'REVISION_GONE']),
   );
 }
