@@ -16,19 +16,13 @@ const putRaw = jest.fn<RaftdbClient['putRaw']>();
 const kept = { keepTtl: true };
 
 it.each([
-  [7, { remainingMs: 30_200 }, undefined, kept],
-  [7, { lease: 'ab' }, undefined, kept],
-  [7, { lease: 'ab' }, {}, {}],
-  [6, {}, undefined, {}],
-  [6, { remainingMs: 30_200 }, undefined, { ttl: '30s' }],
-  [6, { remainingMs: 0 }, undefined, { ttl: '1s' }],
-  [6, { lease: 'ab' }, undefined, { lease: 'ab' }],
-])('at level %i, saves a key that now has %j and the choice %j with %j', async (level, now, lifetime, sent) => {
-  const put = jest.fn<RaftdbClient['put']>((_key, _value, options) =>
-    options?.keepTtl === true && level < 7
-      ? Promise.reject(new RaftdbError('', { code: 'UPGRADE_PENDING', status: 503 }))
-      : Promise.resolve({ revision: 8 }),
-  );
+  [{ remainingMs: 30_200 }, undefined, kept],
+  [{ remainingMs: 0 }, undefined, kept],
+  [{ lease: 'ab' }, undefined, kept],
+  [{ lease: 'ab' }, {}, {}],
+  [{}, undefined, {}],
+])('saves a key that now has %j and the choice %j with %j', async (now, lifetime, sent) => {
+  const put = jest.fn<RaftdbClient['put']>(() => Promise.resolve({ revision: 8 }));
   await saveKey({ getItem: reading(now), locks, put, putRaw }, 'k', {
     base: { ...base, remainingMs: 99_000 },
     value: '2',

@@ -1,5 +1,5 @@
 import { hasCode, rawJson } from 'raftdb-client';
-import type { Item, Lifetime, PutOptions, RaftdbClient, ReadOptions, Written } from 'raftdb-client';
+import type { Item, Lifetime, RaftdbClient, ReadOptions } from 'raftdb-client';
 import { requireJson } from '../lib/json-text.js';
 import { fileOf, isSameValue, valueFrom } from '../lib/value.js';
 import type { Value } from '../lib/value.js';
@@ -12,8 +12,6 @@ export interface StoredKey extends Omit<Item, 'value'> {
 }
 
 type KeyReader = Pick<RaftdbClient, 'getItem' | 'locks'>;
-
-type Put = (options: PutOptions) => Promise<Written>;
 
 /** What the parts of the key panel get. */
 export interface KeyProps {
@@ -71,7 +69,6 @@ export async function saveKey(
 ): Promise<SaveResult> {
   const sent = sendable(value);
   const ifRevision = base?.modRevision ?? 0;
-  // The remaining time is read now, or the key would live longer by the time that the edit took.
   const current = await readKey(client, name, { level: 'consistent' });
   if ((current?.modRevision ?? 0) !== ifRevision) {
     return { kind: 'conflict', current };
@@ -79,10 +76,10 @@ export async function saveKey(
   if (current?.lock !== undefined) {
     throw new Error('This key holds a lock, which a write would break. Nothing was changed.');
   }
-  const put: Put = (options) =>
-    file ? client.putRaw(name, file, { ifRevision, ...options }) : client.put(name, sent, { ifRevision, ...options });
+  const expires = (current?.lease ?? current?.remainingMs) !== undefined;
+  const options = { ifRevision, ...(lifetime ?? (expires && { keepTtl: true })) };
   try {
-    const { revision } = await (lifetime === undefined ? putKeepingLifetime(put, current) : put(lifetime));
+    const { revision } = await (file ? client.putRaw(name, file, options) : client.put(name, sent, options));
     return { kind: 'saved', revision };
   } catch (error) {
     if (!hasCode(error, 'CONDITION_FAILED')) {
@@ -135,24 +132,5 @@ async function lockHeldBy(
       return name;
     }
     throw error;
-  }
-}
-
-const ttlSecondsMax = 365 * 86_400;
-
-/** Below feature level 7 it sends the remaining time, within the range of the API: from one second to a year. */
-async function putKeepingLifetime(put: Put, stored: StoredKey | null): Promise<Written> {
-  const { lease, remainingMs } = stored ?? {};
-  if ((lease ?? remainingMs) === undefined) {
-    return put({});
-  }
-  try {
-    return await put({ keepTtl: true });
-  } catch (error) {
-    if (!hasCode(error, 'UPGRADE_PENDING')) {
-      throw error;
-    }
-    const seconds = Math.min(ttlSecondsMax, Math.max(1, Math.round((remainingMs ?? 0) / 1000)));
-    return put(lease === undefined ? { ttl: `${seconds}s` } : { lease });
   }
 }

@@ -15,8 +15,6 @@ import { SchemaPanel } from './schema-panel.js';
 import { schemaHref, scopeOf, ScopeText } from './scope.js';
 import { useSchemas } from './use-schemas.js';
 
-export const schemaLevel = 6;
-
 export function SchemasView({ query }: { readonly query: URLSearchParams }): VNode {
   const { permissions } = useSession();
   const poll = useSchemas();
@@ -50,19 +48,6 @@ export function SchemasView({ query }: { readonly query: URLSearchParams }): VNo
           )
         }
       </Loaded>
-    </>
-  );
-}
-
-export function SchemasUnavailable(): VNode {
-  return (
-    <>
-      <h1>Schemas</h1>
-      <section class="card">
-        <Empty icon="schemas" title={`Schemas need feature level ${schemaLevel}`}>
-          They become available when the upgrade of the cluster is complete.
-        </Empty>
-      </section>
     </>
   );
 }

@@ -9,7 +9,7 @@ import { hrefOf, parseRoute } from '../lib/route.js';
 import type { Route, View } from '../lib/route.js';
 import { LeasesView } from '../locks/leases-view.js';
 import { LocksView } from '../locks/locks-view.js';
-import { schemaLevel, SchemasUnavailable, SchemasView } from '../schemas/schemas-view.js';
+import { SchemasView } from '../schemas/schemas-view.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { TokensView } from '../tokens/tokens-view.js';
@@ -42,13 +42,12 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
   const view = views.find((each) => each === route.view) ?? views[0];
   const monitor = useMonitor(view === 'cluster');
   const { health } = monitor;
-  const level = monitor.cluster.data?.level;
   useRulesCheck(onRulesChange);
   useEffect(() => {
     document.title = `${titles[view]} · raftdb`;
   }, [view]);
   // The monitor renders the shell every second, which need not reach these views.
-  const dataView = useMemo(() => dataViewOf(view, route.query, level), [view, route, level]);
+  const dataView = useMemo(() => dataViewOf(view, route.query), [view, route]);
   return (
     <>
       <header class="top">
@@ -97,14 +96,14 @@ function OpenClusterBanner({ cluster }: { readonly cluster: Cluster | null | und
   );
 }
 
-function dataViewOf(view: View, query: URLSearchParams, level: number | undefined): VNode | null {
+function dataViewOf(view: View, query: URLSearchParams): VNode | null {
   switch (view) {
     case 'cluster':
       return null;
     case 'keys':
       return <KeysView query={query} />;
     case 'schemas':
-      return level !== undefined && level < schemaLevel ? <SchemasUnavailable /> : <SchemasView query={query} />;
+      return <SchemasView query={query} />;
     case 'jobs':
       return <JobsView />;
     case 'locks':
