@@ -118,11 +118,10 @@ export interface LeaseStatus extends Lease {
   readonly remainingMs: number;
 }
 
-/** Nodes before 0.3.0 omit the optional fields. */
 export interface ListedLease extends LeaseStatus {
-  readonly keyCount?: number;
+  readonly keyCount: number;
   /** Name of the token that owns the lease. */
-  readonly token?: string | null;
+  readonly token: string | null;
 }
 
 export interface LeaseDetails extends LeaseStatus {

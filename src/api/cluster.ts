@@ -68,8 +68,8 @@ export interface ClusterWarnings {
   readonly warnings: readonly Warning[];
   /** The members that did not report. */
   readonly unchecked: readonly string[];
-  /** Of the members that have reported, and have loaded their data. Missing before 0.8.0. */
-  readonly storage?: readonly MemberProtection[];
+  /** Of the members that have reported, and have loaded their data. */
+  readonly storage: readonly MemberProtection[];
 }
 
 /** The members after a change. */
@@ -88,8 +88,8 @@ export interface Leader {
 export interface NodeStatus {
   readonly version: string;
   readonly uptimeSeconds: number;
-  /** Its wall clock, in ISO 8601. Missing on nodes up to 0.6.0, as is `warnings`. */
-  readonly time?: string;
+  /** Its wall clock, in ISO 8601. */
+  readonly time: string;
   readonly warnings?: readonly Warning[];
   /** As in {@link Cluster}. */
   readonly tokensRequired?: boolean;
@@ -105,8 +105,7 @@ export interface NodeStatus {
   };
   readonly raft: { readonly role: string };
   readonly log: { readonly bytes: number };
-  /** Its protection is missing before 0.8.0. */
-  readonly storage: Partial<StorageProtection> & {
+  readonly storage: StorageProtection & {
     readonly usedBytes: number | null;
     readonly freeBytes: number | null;
     readonly isFull: boolean;

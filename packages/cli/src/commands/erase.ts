@@ -74,7 +74,7 @@ async function erase({ client, output, options }: Context<EraseFlags>, key = '')
 async function awaitMembers(client: RaftdbClient, index: number, waitMs: number): Promise<Progress> {
   const endMs = performance.now() + waitMs;
   for (;;) {
-    const [{ members }, { storage = [], warnings }] = await Promise.all([
+    const [{ members }, { storage, warnings }] = await Promise.all([
       client.request<Cluster>('GET', '/cluster'),
       client.request<ClusterWarnings>('GET', '/cluster/warnings'),
     ]);

@@ -21,9 +21,10 @@ const data: Cluster = {
   nodeId: 'n0',
   leaderId: 'n0',
   term: 1,
-  level: 5,
+  level: 9,
   levelHeldBackBy: [],
   revision: 0,
+  tokensRequired: true,
   failuresTolerated: 1,
   members: members({}, {}, {}),
   changes: [],
@@ -31,7 +32,7 @@ const data: Cluster = {
 };
 const down = { healthy: false };
 const node = { id: 'n0', phase: 'running' };
-const storage = { usedBytes: 1, freeBytes: 0, isFull: false };
+const storage = { usedBytes: 1, freeBytes: 0, isFull: false, encryptionKey: null, erasedIndex: 0, hasRemnants: false };
 
 it.each<[string, Partial<Cluster>]>([
   ['Healthy', {}],

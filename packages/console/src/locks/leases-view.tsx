@@ -52,7 +52,7 @@ export function LeasesView(): VNode {
 }
 
 /** The first keys of a lease. If they cannot be read, its row still has their number and its dialog the reason. */
-function Holdings({ lease, keyCount = 0 }: ListedLease): VNode {
+function Holdings({ lease, keyCount }: ListedLease): VNode {
   const { client } = useSession();
   const load = async (signal: AbortSignal): Promise<readonly string[]> =>
     keyCount === 0 || keyCount > readKeysMax ? [] : (await readLease(client, lease, signal)).keys;
