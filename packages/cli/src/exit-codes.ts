@@ -99,5 +99,5 @@ function exitCodeOf(error: RaftdbError): ExitCode {
   if (code === 'UNEXPECTED_ANSWER' || isTransient(error)) {
     return exitCodes.notReached;
   }
-  return status === 404 && code !== 'UPGRADE_PENDING' ? exitCodes.notFound : exitCodes.refused;
+  return status === 404 ? exitCodes.notFound : exitCodes.refused;
 }

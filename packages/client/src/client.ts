@@ -46,7 +46,6 @@ import { UpdateTime } from './updating/update-time.js';
 import { UpdateQueues } from './updating/updates.js';
 import type { Updated, UpdateOptions, Updater } from './updating/updates.js';
 import { jsonOf } from './values/checked-json.js';
-import { explainErase } from './values/older-nodes.js';
 import { warnOfSecondArgument } from './warnings.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
@@ -305,7 +304,7 @@ export class RaftdbClient extends Reader {
 
   /**
    * Removes all earlier values of a key for good, and keeps the current one. The history of **all** keys then begins at
-   * the last change of this one. It needs admin permission and feature level 9.
+   * the last change of this one. It needs admin permission.
    *
    * It resolves once the values cannot be read. The members clean their storage afterwards, which `raftctl erase` waits
    * for. See `docs/guides/secrets.md#respond-to-a-leak`.
@@ -314,7 +313,7 @@ export class RaftdbClient extends Reader {
     checkOptions('erase', options, callNames);
     const full = this.keyNames.full(key);
     const path = survivesInPath(full) ? pathOf(full, 'erase') : `/erase/${queryOf({ key: full })}`;
-    return this.write<Erased>(options, { method: 'POST', path, targets: { keys: [full] } }, JSON).catch(explainErase);
+    return this.write<Erased>(options, { method: 'POST', path, targets: { keys: [full] } }, JSON);
   }
 
   /**

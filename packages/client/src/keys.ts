@@ -1,11 +1,6 @@
 import { requireText } from './check-options.js';
 import { RaftdbError } from './errors.js';
 
-/** Whether a key cannot stand in a path: browsers and proxies take it for a step to another folder. */
-export function isDots(key: string): boolean {
-  return key === '.' || key === '..';
-}
-
 /** Whether a key reaches the node in a path even behind a proxy that decodes and normalizes it, as nginx does to strip a prefix. */
 export function survivesInPath(key: string): boolean {
   requireText('A key', key);

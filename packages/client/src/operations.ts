@@ -83,7 +83,7 @@ export function deleteOperation(target: WriteTarget): Operation {
   };
 }
 
-/** The members of a put that concern its lifetime. `keepTtl: false` is left out, because older nodes would refuse it. */
+/** The members of a put that concern its lifetime. `keepTtl: false` is left out, because `isFinal` looks only for the name. */
 export function lifetimeOf({
   ttl,
   lease,

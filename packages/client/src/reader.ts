@@ -9,12 +9,12 @@ import type {
   PastChange,
 } from '../../../src/api/answers.js';
 import { callNames, checkOptions, requireText } from './check-options.js';
-import { hasCode, RaftdbError } from './errors.js';
+import { hasCode } from './errors.js';
 import { exactJson, unquoted } from './exact-json.js';
-import { entriesOf, groupedPage } from './folders.js';
+import { entriesOf } from './folders.js';
 import type { Folder } from './folders.js';
 import type { JsonFormat } from './json-format.js';
-import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
+import { pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
 import type { Namespace } from './namespace.js';
@@ -165,11 +165,11 @@ export class Reader extends Writer {
   async *history<Value = unknown>(key: string, options: HistoryOptions = {}): AsyncGenerator<PastChange<Value>, void> {
     checkOptions('history', options, ['before', 'pageSize', 'level', ...callNames]);
     const full = this.keyNames.full(key);
+    const [path, named] = survivesInPath(full) ? [pathOf(full)] : ['/key/', full];
     let { before } = options;
     for (;;) {
-      const read = (path = pathOf(full), named?: string): Promise<History<Value>> =>
-        this.read(path + readQuery(options, { key: named, history: true, before, limit: options.pageSize }), options);
-      const page = await (survivesInPath(full) ? read() : withFallback(read('/key/', full), read));
+      const query = readQuery(options, { key: named, history: true, before, limit: options.pageSize });
+      const page = await this.read<History<Value>>(path + query, options);
       for (const change of this.whileWanted(page.changes, options)) {
         yield change;
       }
@@ -193,7 +193,7 @@ export class Reader extends Writer {
     }
   }
 
-  /** Iterates over the held locks that begin with a prefix, in byte order. It needs nodes of 0.3.0 or later. */
+  /** Iterates over the held locks that begin with a prefix, in byte order. */
   async *locks<Value = unknown>(
     prefix = '',
     options: Omit<ListOptions, 'revision' | 'keysOnly'> = {},
@@ -231,61 +231,30 @@ export class Reader extends Writer {
     let page = await this.page<Value>(prefix, options);
     yield page;
     while (page.next !== null) {
-      page = await this.pageAt<Value>(page.revision, prefix, { ...options, after: page.next });
+      page = await this.page<Value>(prefix, { ...options, after: page.next, revision: page.revision });
       yield page;
-    }
-  }
-
-  /** A cluster without a history refuses `revision`. Its current state will do if nothing was written since. */
-  private async pageAt<Value>(revision: number, prefix: string, options: FolderOptions): Promise<FolderPage<Value>> {
-    try {
-      return await this.page<Value>(prefix, { ...options, revision });
-    } catch (cause) {
-      if (!hasCode(cause, 'INVALID_PARAMETER', 'UPGRADE_PENDING')) {
-        throw cause;
-      }
-      const page = await this.page<Value>(prefix, options);
-      if (page.revision !== revision) {
-        const message = 'Keys changed during the listing, and this cluster keeps no history. Retry, or upgrade it.';
-        throw new RaftdbError(message, { code: cause.code, status: cause.status, cause });
-      }
-      return page;
     }
   }
 
   private async readPage<Value>(prefix: string, options: FolderOptions): Promise<FolderPage<Value>> {
     const { after, delimiter, pageSize: limit, keysOnly } = options;
-    const read = <Body = Page<Value>>(range: Pick<FolderOptions, 'after' | 'delimiter'>): Promise<Body> =>
-      this.read<Body>(`/key${readQuery(options, { prefix, ...range, limit, keysOnly })}`, options);
-    if (delimiter === undefined) {
-      return { ...(await read({ after })), prefixes: [] };
-    }
-    return withFallback(read<FolderPage<Value>>({ after, delimiter }), () =>
-      groupedPage<Value>({ prefix, delimiter, after }, (from) => read({ after: from })),
-    );
+    const path = `/key${readQuery(options, { prefix, after, delimiter, limit, keysOnly })}`;
+    return delimiter === undefined
+      ? { ...(await this.read<Page<Value>>(path, options)), prefixes: [] }
+      : this.read<FolderPage<Value>>(path, options);
   }
 
   private readItem<Value>(key: string, options: ReadOptions, format: JsonFormat): Promise<Item<Value> | undefined> {
-    const read = <Body = Item<Value>>(path: string, query: Query, operation?: Operation): Promise<Body | undefined> =>
+    const read = (path: string, query: Query, operation?: Operation): Promise<Item<Value> | undefined> =>
       unlessMissing(
-        this.requester.withValues<Body>(readCall(path + readQuery(options, query), options, operation), format),
+        this.requester.withValues<Item<Value>>(readCall(path + readQuery(options, query), options, operation), format),
       );
-    if (survivesInPath(key)) {
-      // A batch is parsed in the client's format.
-      return read(
-        pathOf(key),
-        { meta: true },
-        format === this.requester.format ? getOperation({ key, options, format }, 'item') : undefined,
-      );
+    if (!survivesInPath(key)) {
+      return read('/key/', { key, meta: true });
     }
-    return withFallback(read('/key/', { key, meta: true }), async () => {
-      if (!isDots(key)) {
-        return read(pathOf(key), { meta: true });
-      }
-      // Of all keys with this beginning it is the first.
-      const first = (await read<Page<Value>>('/key', { prefix: key, limit: 1 }))?.items[0];
-      return first?.key === key ? first : undefined;
-    });
+    // A batch is parsed in the client's format.
+    const operation = format === this.requester.format ? getOperation({ key, options, format }, 'item') : undefined;
+    return read(pathOf(key), { meta: true }, operation);
   }
 
   protected read<Body>(path: string, options: ReadOptions): Promise<Body> {
@@ -317,16 +286,4 @@ async function unlessMissing<Body>(request: Promise<Body>): Promise<Body | undef
 
 function readQuery({ level, minRevision, revision }: ReadOptions, others: Query): string {
   return queryOf({ ...others, level, 'min-revision': minRevision, revision });
-}
-
-/** Nodes before 0.3.0 refuse the parameters that were added since. A parameter that is really invalid fails in `legacy` too. */
-async function withFallback<Body>(request: Promise<Body>, legacy: () => Promise<Body>): Promise<Body> {
-  try {
-    return await request;
-  } catch (error) {
-    if (hasCode(error, 'INVALID_PARAMETER')) {
-      return legacy();
-    }
-    throw error;
-  }
 }

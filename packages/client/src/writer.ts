@@ -2,7 +2,7 @@ import type { Deleted, Incremented, Written } from '../../../src/api/answers.js'
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { hasCode, RaftdbError } from './errors.js';
 import type { JsonFormat } from './json-format.js';
-import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
+import { pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
 import { Namespace } from './namespace.js';
 import { deleteOperation, incrementOperation, lifetimeOf, putOperation } from './operations.js';
@@ -12,7 +12,6 @@ import { targetsOf } from './transactions.js';
 import type { Operation, Transaction, TransactionAnswer } from './transactions.js';
 import { decodeUtf8, isBytes } from './values/bytes.js';
 import { jsonOf } from './values/checked-json.js';
-import { explainIncrement, explainKeepTtl, explainOlderNode, predatesBytes } from './values/older-nodes.js';
 import { mentionsIncrement, withPlainSums } from './values/sums.js';
 import { transactionJson } from './values/transaction-json.js';
 
@@ -36,10 +35,7 @@ export interface Condition {
 }
 
 export interface PutOptions extends CallOptions, Lifetime, Condition {
-  /**
-   * An existing key keeps its expiry or lease. `ttl` or `lease` then applies only if the key is created. It needs
-   * feature level 7.
-   */
+  /** An existing key keeps its expiry or lease. `ttl` or `lease` then applies only if the key is created. */
   readonly keepTtl?: boolean | undefined;
 }
 
@@ -114,18 +110,12 @@ export class Writer {
       ? { body: new Uint8Array(value), raw: true, type: 'application/octet-stream' }
       : { body: this.jsonOf(value) };
     const full = this.keyNames.full(key);
-    const answer = survivesInPath(full)
-      ? null
-      : await this.byTransaction(options, { op: 'put', key, value, ...lifetimeOf(options) });
-    if (answer !== null) {
-      return { revision: answer.revision };
+    if (!survivesInPath(full)) {
+      const { revision } = await this.byTransaction(options, { op: 'put', key, value, ...lifetimeOf(options) });
+      return { revision };
     }
     const operation = putOperation({ key: full, options, under: this.under }, content.body, this.requester.format);
-    const written = this.putAtPath(full, content, options, operation);
-    if (options.keepTtl === true) {
-      return written.catch(explainKeepTtl);
-    }
-    return content.raw === true ? written.catch(explainOlderNode) : written;
+    return this.putAtPath(full, content, options, operation);
   }
 
   /**
@@ -140,16 +130,7 @@ export class Writer {
     const bytes = new Uint8Array(contents);
     const full = this.keyNames.full(key);
     if (survivesInPath(full)) {
-      try {
-        return await this.putAtPath(full, { body: bytes, raw: true }, options);
-      } catch (error) {
-        if (options.keepTtl === true) {
-          explainKeepTtl(error);
-        }
-        if (!predatesBytes(error)) {
-          throw error;
-        }
-      }
+      return this.putAtPath(full, { body: bytes, raw: true }, options);
     }
     const text = decodeUtf8(bytes);
     return this.put(key, text ?? bytes, options).catch((error: unknown) => {
@@ -202,8 +183,8 @@ export class Writer {
   }
 
   /**
-   * Adds to the integer of a key, and returns the sum as `value`. A missing key counts as 0. It needs feature
-   * level 9. See `docs/reference/api.md#increments`.
+   * Adds to the integer of a key, and returns the sum as `value`. A missing key counts as 0. See
+   * `docs/reference/api.md#increments`.
    *
    * @throws RaftdbError `OUT_OF_RANGE` if the sum would break a bound, with the current value in `details.value`.
    *   `NOT_AN_INTEGER` if the key holds anything else.
@@ -222,7 +203,7 @@ export class Writer {
     const operation = incrementOperation(full, { ...members, ...this.under });
     const call = { method: 'POST', path, operation, targets: { keys: [full] } } as const;
     // A sum is no stored value, so the program's format does not apply to it.
-    return this.write<Incremented>(options, call, JSON).catch(explainIncrement);
+    return this.write<Incremented>(options, call, JSON);
   }
 
   /**
@@ -233,9 +214,8 @@ export class Writer {
   async delete(key: string, options: DeleteOptions = {}): Promise<Deleted> {
     checkOptions('delete', options, [...conditionNames, ...callNames]);
     const full = this.keyNames.full(key);
-    const answer = survivesInPath(full) ? null : await this.byTransaction(options, { op: 'delete', key });
-    if (answer !== null) {
-      const { revision, results } = answer;
+    if (!survivesInPath(full)) {
+      const { revision, results } = await this.byTransaction(options, { op: 'delete', key });
       return { revision, deleted: (results?.[0] as { deleted?: number } | undefined)?.deleted ?? 0 };
     }
     const headers = conditionHeaders(options);
@@ -269,10 +249,8 @@ export class Writer {
     const body = transactionJson(full, format);
     const path = `/txn${this.queryOf({})}`;
     const call = { method: 'POST', path, body, headers: options.fenceHeaders, targets: targetsOf(full) } as const;
-    const written = mentionsIncrement(body)
-      ? this.write<TransactionAnswer>(options, call, withPlainSums(format)).catch(explainIncrement)
-      : this.write<TransactionAnswer>(options, call);
-    return this.keyNames.relativeResults(await written.catch(explainOlderNode).catch(explainKeepTtl));
+    const responseFormat = mentionsIncrement(body) ? withPlainSums(format) : undefined;
+    return this.keyNames.relativeResults(await this.write<TransactionAnswer>(options, call, responseFormat));
   }
 
   /** Every write passes through here. @param format - For the response. Default: that of the client. */
@@ -301,23 +279,15 @@ export class Writer {
   /**
    * Writes a key that a proxy would change in a path.
    *
-   * @returns Null if the cluster is too old for this transaction, so that only the path is left. @throws RaftdbError `CONDITION_FAILED`.
+   * @throws RaftdbError `CONDITION_FAILED`.
    */
   private async byTransaction(
     options: CallOptions & Condition,
     write: Extract<Operation, { readonly key: string }>,
-  ): Promise<TransactionAnswer | null> {
+  ): Promise<TransactionAnswer> {
     const transaction = { if: conditionsOf(write.key, options), then: [write] };
-    const isRecent = write.op === 'put' && (isBytes(write.value) || write.keepTtl === true);
-    const answer = await this.txn(transaction, callOptionsOf(options)).catch((error: unknown) => {
-      // A cluster that refuses bytes or `keepTtl` in a transaction refuses them at a path too.
-      const isTooOld = hasCode(error, 'NOT_FOUND') || (hasCode(error, 'UPGRADE_PENDING') && !isRecent);
-      if (isDots(this.keyNames.full(write.key)) || !isTooOld) {
-        throw error;
-      }
-      return null;
-    });
-    if (answer?.succeeded === false) {
+    const answer = await this.txn(transaction, callOptionsOf(options));
+    if (!answer.succeeded) {
       const message = 'The condition failed and nothing was changed. Read the key again before you retry.';
       throw new RaftdbError(message, { code: 'CONDITION_FAILED', status: 412 });
     }

@@ -54,9 +54,6 @@ export class Refusal extends Error {
     if (hasCode(error.cause, 'OVERLOADED')) {
       return Refusal.of(error.cause);
     }
-    if (error.code === 'UPGRADE_PENDING') {
-      return new Refusal(error.code, message);
-    }
     return error.code === 'SHUTTING_DOWN' || error.code === 'OVERLOADED'
       ? new Refusal(error.code, `${message} Nothing was changed.`)
       : new Refusal('NO_LEADER', `The proxy has reached no node; nothing was changed. ${message}`);

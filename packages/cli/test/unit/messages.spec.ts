@@ -10,7 +10,6 @@ it.each<[string, ErrorFacts, keyof typeof exitCodes]>([
   ['a lock that somebody else holds', { code: 'LOCKED', status: 409 }, 'refused'],
   ['a full disk', { code: 'STORAGE_FULL', status: 507 }, 'refused'],
   ['members that are too old', { code: 'UPGRADE_PENDING', status: 503 }, 'refused'],
-  ['a node that is too old for a route', { code: 'UPGRADE_PENDING', status: 404 }, 'refused'],
   ['no such key', { code: 'KEY_NOT_FOUND', status: 404 }, 'notFound'],
   ['no node', { code: 'UNREACHABLE', status: null }, 'notReached'],
   ['no leader', { code: 'NO_LEADER', status: 503 }, 'notReached'],

@@ -4,8 +4,6 @@ import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
 import { awaitedRevision } from '../requests/call.js';
 import type { Kind } from '../requests/kinds.js';
-import { explainIncrement } from '../values/older-nodes.js';
-import { mentionsIncrement } from '../values/sums.js';
 import { Exchange } from './exchange.js';
 import type { ForwardedRequest, ForwardedResponse } from './exchange.js';
 import { forwardLock } from './forward-lock.js';
@@ -65,17 +63,8 @@ export class Forwarder {
     const kind = kindOf(exchange);
     const needsKey = call.method !== 'GET' && kind !== 'keepAlive';
     const idempotencyKey = call.idempotencyKey ?? (needsKey ? requester.newIdempotencyKey() : undefined);
-    return exchange.send({ kind, idempotencyKey }).catch((error: unknown) => {
-      if (isIncrement(exchange)) {
-        explainIncrement(error);
-      }
-      throw error;
-    });
+    return exchange.send({ kind, idempotencyKey });
   }
-}
-
-function isIncrement({ target: { path }, request }: Exchange): boolean {
-  return path === '/txn' ? mentionsIncrement(new TextDecoder().decode(request.body)) : path.startsWith('/increment/');
 }
 
 /** Leases and locks get the client's reserved connections, so that a burst of writes costs no caller its lock. */

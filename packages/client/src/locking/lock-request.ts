@@ -44,9 +44,7 @@ export class LockRequest {
   /** Asks for the lock, and waits at most `waitMs` for it. @throws RaftdbError; the reason of the signal. */
   async ask(waitMs: number, signal: Signal): Promise<Grant> {
     try {
-      const grant = await this.send(waitMs, { signal });
-      // At nodes of version 0.2.0, an abandoned attempt can withdraw a waiter's grant until another one confirms it.
-      return this.isUnclear && waitMs > 0 ? await this.send(0, { signal }) : grant;
+      return await this.send(waitMs, { signal });
     } catch (error) {
       if (hasCode(error, 'LOCKED')) {
         this.otherFence = Number((error.details.holder as Holder | null)?.fence);

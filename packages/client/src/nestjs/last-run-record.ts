@@ -29,8 +29,8 @@ interface RunRecord {
   readonly retentionMs: number;
   /** Whether the alias was written together with this record. */
   readonly hasAlias: boolean;
-  /** Whether the run was outside the schedule. Earlier clients omit it. */
-  readonly isManual?: boolean;
+  /** Whether the run was outside the schedule. */
+  readonly isManual: boolean;
 }
 
 /** A call of a method with `oncePer`. */
@@ -50,9 +50,8 @@ export interface PeriodicCall {
  * A period is over as soon as either the wall clock or the store's clock says so. The store's clock stops while there
  * is no leader, and a wall clock can be behind.
  *
- * Earlier clients know only the alias `LOCK.done/METHOD`, which holds a timestamp and expires with the period. It is
- * read and written whenever the token permits, so that old and new replicas see each other's runs. Deleting it lets the
- * method run again.
+ * The alias `LOCK.done/METHOD` is written with the record whenever the token permits, and expires with the period.
+ * Deleting it lets the method run again.
  *
  * A full store refuses both keys, but reserves capacity for locks. The record is then stored as a substitute: the value
  * of a lock under `LOCK/done/METHOD/` that is never renewed. The next record replaces the substitute.
@@ -91,9 +90,6 @@ export class LastRunRecord {
 
   private async hasRecord(): Promise<boolean> {
     const alias = await this.readAlias();
-    if (alias !== undefined && !this.isAfterPeriod(String(this.plain(alias).value))) {
-      return true;
-    }
     const found = await this.client.getItem(this.key, { level: 'consistent' });
     if (found === undefined) {
       return false;
@@ -155,9 +151,8 @@ export class LastRunRecord {
   }
 
   /**
-   * Whether a run that a full store refused to record could be repeated if its lock were released. Without a
-   * substitute, any replica could repeat it. With one, an earlier client could do so during the period, because it
-   * ignores substitutes.
+   * Whether to keep the lock, and to try again, after a full store has refused the record. Without a substitute, any
+   * replica could repeat the run. With one, the record is only of use until the period ends.
    */
   needsLock(startedMs: number): boolean {
     return this.substitute === null || this.call.runtime.dateMs() < startedMs + this.coveredMs;
@@ -247,13 +242,10 @@ export class LastRunRecord {
   }
 
   private putsFor(startedMs: number): readonly Operation[] {
-    const { periodMs, runtime } = this.call;
     const { value, ttl, leftMs } = this.recordFor(startedMs);
     const record: Operation = { op: 'put', key: this.key, value, ttl };
-    // After a late run, earlier clients that were delayed as well must still find the alias.
-    const aliasMs = validTtlMs(Math.max(leftMs, startedMs + periodMs - this.coveredMs - runtime.dateMs()));
     return this.mayUseAlias
-      ? [record, { op: 'put', key: this.alias, value: value.since, ttl: `${aliasMs}ms` }]
+      ? [record, { op: 'put', key: this.alias, value: value.since, ttl: `${validTtlMs(leftMs)}ms` }]
       : [record];
   }
 

@@ -97,7 +97,7 @@ export interface AttemptReport {
   readonly ms: number;
 }
 
-/** Names the cluster in which a revision or a fence is valid. Nodes before 0.4.0 neither send nor check it. */
+/** Names the cluster in which a revision or a fence is valid. */
 export const clusterIdHeader = 'raftdb-cluster-id';
 
 export function isWrite(call: Call): boolean {

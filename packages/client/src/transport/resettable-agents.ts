@@ -11,7 +11,7 @@ const tcpSockets = new WeakMap<Duplex, Socket>();
 
 /**
  * Resets an established connection, which discards its unsent bytes. After an ordinary close the kernel retransmits them for minutes,
- * so an abandoned write would take the link from its retry. Below level 8 it could also take effect twice.
+ * so an abandoned write would take the link from its retry.
  *
  * @returns False if the connection is not TCP or is closing already. Nothing was done then.
  */

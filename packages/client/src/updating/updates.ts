@@ -1,12 +1,10 @@
-import type { Written } from '../../../../src/api/answers.js';
+import type { Item, Written } from '../../../../src/api/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Reader } from '../reader.js';
 import { jittered } from '../requests/back-off.js';
 import type { CallOptions } from '../requests/call.js';
 import { deepCopy } from '../values/deep-copy.js';
-import type { Lifetime } from '../writer.js';
-import { LifetimeKeeper } from './lifetime-keeper.js';
-import type { LifetimeOptions } from './lifetime-keeper.js';
+import type { Lifetime, PutOptions } from '../writer.js';
 import type { UpdateTime } from './update-time.js';
 
 export interface UpdateOptions extends CallOptions, Lifetime {
@@ -21,6 +19,8 @@ export interface Updated<Value> extends Written {
   /** The value at `revision`, which is the key's `modRevision`. Undefined and 0 if the key stays missing. */
   readonly value: Value | undefined;
 }
+
+type LifetimeOptions = Pick<PutOptions, 'ttl' | 'lease' | 'keepTtl'>;
 
 interface Update<Value> extends LifetimeOptions {
   readonly store: Pick<Reader, 'getItem' | 'put'>;
@@ -42,7 +42,6 @@ const pauseMsMax = 250;
 /** Runs the updates of each key one after the other, since concurrent ones could only make each other fail. */
 export class UpdateQueues {
   private readonly queues = new Map<string, Queue>();
-  private readonly lifetimes = new LifetimeKeeper();
 
   /** @param name - The key in the store. */
   run<Value>(name: string, update: Update<Value>): Promise<Updated<Value>> {
@@ -65,17 +64,17 @@ export class UpdateQueues {
     }
     const startedMs = time.nowMs;
     try {
-      return await swapUntilDone(update, this.lifetimes);
+      return await swapUntilDone(update);
     } finally {
       queue.durationsMs = [queue.durationsMs[1], time.nowMs - startedMs];
     }
   }
 }
 
-async function swapUntilDone<Value>(update: Update<Value>, lifetimes: LifetimeKeeper): Promise<Updated<Value>> {
+async function swapUntilDone<Value>(update: Update<Value>): Promise<Updated<Value>> {
   const { time } = update;
   for (let failures = 0; ; failures += 1) {
-    const outcome = await swap(update, lifetimes);
+    const outcome = await swap(update);
     if (outcome !== 'conflict') {
       return outcome;
     }
@@ -93,21 +92,17 @@ function conflictError(): RaftdbError {
 }
 
 /** One compare-and-swap. */
-async function swap<Value>(update: Update<Value>, lifetimes: LifetimeKeeper): Promise<Updated<Value> | 'conflict'> {
-  const { store, key, updater, signal, time, ttl, lease, keepTtl = (ttl ?? lease) === undefined } = update;
+async function swap<Value>(update: Update<Value>): Promise<Updated<Value> | 'conflict'> {
+  const { store, key, updater, signal, time } = update;
   const item = await time.request((timeoutMs) => store.getItem<Value>(key, { level: 'consistent', signal, timeoutMs }));
-  const readMs = time.nowMs;
   const ifRevision = item?.modRevision ?? 0;
   const value = await time.runFunction(() => updater(deepCopy(item?.value)));
   if (value === undefined) {
     return { value: item?.value, revision: ifRevision };
   }
-  const put = (lifetime: LifetimeOptions): Promise<Written> =>
-    time.request((timeoutMs) => store.put(key, value, { ...lifetime, ifRevision, signal, timeoutMs }));
+  const options = { ...lifetimeAfter(item, update), ifRevision, signal };
   try {
-    const { revision } = await (keepTtl && item !== undefined
-      ? lifetimes.rewrite({ item, readMs, clock: time, put })
-      : put({ ttl, lease }));
+    const { revision } = await time.request((timeoutMs) => store.put(key, value, { ...options, timeoutMs }));
     return { value, revision };
   } catch (error) {
     if (hasCode(error, 'CONDITION_FAILED') && !error.mayHaveHappened) {
@@ -115,4 +110,12 @@ async function swap<Value>(update: Update<Value>, lifetimes: LifetimeKeeper): Pr
     }
     throw error;
   }
+}
+
+function lifetimeAfter(item: Item | undefined, options: LifetimeOptions): LifetimeOptions {
+  const { ttl, lease, keepTtl = (ttl ?? lease) === undefined } = options;
+  if (item === undefined || !keepTtl) {
+    return { ttl, lease };
+  }
+  return (item.lease ?? item.remainingMs) === undefined ? {} : { keepTtl: true };
 }

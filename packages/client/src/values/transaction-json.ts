@@ -29,11 +29,6 @@ function encodePart(part: Part, format: JsonFormat, place: string): object {
   if (!('value' in part)) {
     return 'op' in part && part.op === 'txn' ? encodeTransaction(part, format, place) : part;
   }
-  if ('keepTtl' in part && part.keepTtl === false) {
-    // Older nodes would refuse it.
-    const { keepTtl, ...rest } = part;
-    return encodePart(rest, format, place);
-  }
   if (isBytes(part.value)) {
     return withBase64(part);
   }

@@ -9,7 +9,7 @@ import type { ResponseStream } from '../requests/response-stream.js';
 import { isInterruption, isWrongSite } from '../requests/verdict.js';
 import { parseWithBytes } from '../values/wire-form.js';
 
-/** For nodes before 0.6.0, which have no heartbeats and send something only every 15 seconds. */
+/** For a response that announces no heartbeats, as behind a proxy that drops headers. A node sends something every 15 seconds. */
 export const silenceMsMax = 40_000;
 
 const headers = { accept: `application/x-ndjson; ${heartbeatParameter}` };
@@ -41,12 +41,12 @@ export class WatchConnection<Value> {
     return new WatchConnection(requester, await requester.open(call, silenceMsMax));
   }
 
-  /** Null: the node is too old to say. */
+  /** Null if a proxy has dropped the header. */
   get clusterId(): string | null {
     return this.stream.response.header(clusterIdHeader);
   }
 
-  /** The revision of the store when the watch was opened. 0: the node is too old to say. */
+  /** The revision of the store when the watch was opened. 0 if a proxy has dropped the header. */
   get revision(): number {
     return Number(this.stream.response.header('raftdb-revision'));
   }

@@ -272,8 +272,6 @@ test('writes under a lock keep their fence', async () => {
 });
 
 test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
-  ['an older node', (request) => respond(request, problem(404, 'NOT_FOUND'))],
-  ['a cluster below the level', (request) => respond(request, problem(503, 'UPGRADE_PENDING'))],
   ...[403, 404, 502].map((status): [string, (request: HttpRequest) => Promise<HttpAnswer>] => [
     `a proxy that responds with ${status}`,
     (request) => respond(request, new Response('no', { status })),

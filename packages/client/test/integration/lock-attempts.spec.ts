@@ -105,31 +105,6 @@ it('sends nothing more after a plain refusal', async () => {
   expect(codes).toEqual(['LOCKED']);
 });
 
-it('does not work on a grant that an abandoned attempt has withdrawn', async () => {
-  const holder = () => other.request<{ fence: number }>('GET', '/lock/job');
-  const release = async () => other.request('DELETE', `/lock/job?fence=${(await holder()).fence}`);
-  await other.request('POST', '/lock/job', { body: { ttl: '1h' } });
-  let waits = 0;
-  const store = new RaftdbClient(
-    optionsThrough(server, async ({ path }, send) => {
-      const attempt = path.includes('wait=') ? (waits += 1) : 0;
-      if (attempt === 1) {
-        await release();
-        throw new Error('no response');
-      }
-      const response = await send();
-      if (attempt === 2) {
-        await release();
-      }
-      return response;
-    }),
-  );
-  await store.lock('job', async ({ fence }) => {
-    expect(await holder()).toMatchObject({ fence });
-  });
-  await store.close();
-});
-
 it('fails a lock at a full store, but keeps a candidate until there is space', async () => {
   const reasons: (number | null)[] = [];
   const ending = new AbortController();

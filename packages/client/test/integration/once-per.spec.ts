@@ -235,10 +235,7 @@ describe('periods', () => {
     expect([await tick(late, 'scheduled'), await job.scheduled()]).toEqual(['ran', undefined]);
   });
 
-  it('honors the mark of an earlier client for one period, and leaves one for it', async () => {
-    await store.put(alias, new Date().toISOString(), { ttl: '54m' });
-    expect(await job.run()).toBeUndefined();
-    shiftWallClock(periodMs);
+  it('keeps the alias for one period', async () => {
     expect(await job.run()).toBe('ran');
     await pass(0.8);
     expect(await store.get(alias)).toEqual(expect.any(String));

@@ -53,7 +53,7 @@ it('succeeds although its request for the time was lost', async () => {
   expect(await outcomeAfter(7000, client.put('a', 1))).toEqual({ revision: 1 });
 });
 
-it('stays within the record that a lost request for the time may have left below level 8', async () => {
+it('stays within the record that a lost request for the time may have left', async () => {
   const { client, expiries } = clientOf([silence, rejected(6000, { retentionMs: 60_000 }), written()], {
     endpoints: '127.0.0.1,127.0.0.2',
     timeoutMs: 120_000,
@@ -109,9 +109,9 @@ it('keeps the scope of a membership change apart from that of other writes', asy
 });
 
 it.each([
-  ['at', rejected(0), '600000@c'],
-  ['below', () => problem(400, 'INVALID_BACKUP'), '0'],
-])('reads a backup only once %s level 8', async (_level, first, expiry) => {
+  ['arrives', rejected(0), '600000@c'],
+  ['is dropped by a proxy', () => problem(400, 'INVALID_BACKUP'), '0'],
+])('reads a backup only once if its expiry %s', async (_what, first, expiry) => {
   const open = jest.fn(() => ReadableStream.from([new Uint8Array(8)]));
   const { client, expiries } = clientOf([first, written()]);
   await client.restore(open);
@@ -120,8 +120,8 @@ it.each([
 
 it.each<[string, Reply[]]>([
   ['tells the time', [rejected(0)]],
-  ['ignores expiries', [() => Response.json({ revision: 7 })]],
-  ['has no transactions', [() => problem(404, 'NOT_FOUND')]],
+  ['is behind a proxy that drops expiries', [() => Response.json({ revision: 7 })]],
+  ['refuses the transaction', [() => problem(404, 'NOT_FOUND')]],
   ['is behind a proxy that refuses the route', [() => new Response('', { status: 403 })]],
   ['elects a leader', [() => problem(503, 'NO_LEADER'), rejected(0)]],
 ])('sends each long body once to a cluster that %s', async (_what, replies) => {

@@ -67,12 +67,9 @@ describe('at a silent node', () => {
     expect(to(path)).toHaveLength(1);
   });
 
-  it.each([
-    [404, 'NOT_FOUND'],
-    [503, 'UPGRADE_PENDING'],
-  ])('waits six seconds if the probe gets %d %s', async (status, code) => {
+  it('waits six seconds if the probe gets 404', async () => {
     const { client, to } = clientOf((request) =>
-      request.node === 'b' && isProbe(request) ? problem(status, code) : frozenA(request),
+      request.node === 'b' && isProbe(request) ? problem(404, 'NOT_FOUND') : frozenA(request),
     );
     expect(await outcomeAfter(6100, client.put('k', 1))).toEqual(written);
     expect(to('/key').map(({ atMs }) => atMs)).toEqual([0, 6000]);
@@ -296,7 +293,7 @@ describe('a watch', () => {
   it.each([
     ['five missed heartbeats', heartbeats, Array<string>(11).fill('\n'), 15],
     ['five seconds without any part of a line', heartbeats, Array<string>(11).fill(' '), 15],
-    ['40 seconds of silence at an older node', {}, [], 40],
+    ['40 seconds of silence without heartbeats', {}, [], 40],
     ['its node has ended it', heartbeats, ['{"event":"end","revision":1,"reason":"TIMEOUT"}\n'], 0],
   ])('continues at the next node after %s', async (...[, headers, pieces, seconds]) => {
     const { client, to } = clientOf((request) => {

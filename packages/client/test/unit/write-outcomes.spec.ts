@@ -207,3 +207,9 @@ it('quotes a refusal as that of the last attempt if an earlier one may have happ
     message: expect.stringMatching(/^The write may have happened: .* The last attempt failed: /),
   });
 });
+
+it('does not send keepTtl: false in a path', async () => {
+  const { client, sent } = scriptedClient(() => Response.json({}));
+  await client.put('k', 1, { keepTtl: false });
+  expect(sent.map(({ path }) => path)).toEqual(['/key/k']);
+});

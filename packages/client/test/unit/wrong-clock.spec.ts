@@ -11,7 +11,6 @@ import {
 } from '../support/scripted-client.js';
 import type { Sent } from '../support/scripted-client.js';
 
-// The texts of 0.6.0.
 const expired = 'The JWT was refused: it has expired. Nothing was changed.';
 const early = 'The JWT was refused: it is not valid yet. Nothing was changed.';
 const unexplained = 'Send a token that is valid, as "Authorization: Bearer ID.SECRET". Nothing was changed.';
@@ -69,12 +68,6 @@ it('renews a lease at another node', async () => {
   const lease = await client.lease('10s');
   await jest.advanceTimersByTimeAsync(30_000);
   expect([lease.signal.aborted, refused.length]).toEqual([false, 1]);
-});
-
-it('continues a lock wait that an older node ends without a reason', async () => {
-  const responses = [problem(409, 'LOCKED'), refusal(unexplained), refusal()];
-  const { client } = scriptedClient(() => responses.shift() ?? Response.json(grant), { token: jwt() });
-  expect(await client.lock('l', () => 'ran')).toBe('ran');
 });
 
 it('repeats a batch with its idempotency key', async () => {

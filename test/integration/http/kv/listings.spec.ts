@@ -1,11 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { groupedPage } from '../../../../packages/client/src/folders.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../../../packages/client/src/index.js';
 import type { LeasePage } from '../../../../packages/client/src/index.js';
 import type { Lease, Lock } from '../../../../src/api/answers.js';
 import { listings, modelListing, names } from '../../../support/state-machine/folder-model.js';
-import { passTime, startHttp } from '../../../support/http/http-harness.js';
+import { passTime } from '../../../support/http/http-harness.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
 
 let node: TokenNode;
@@ -20,14 +19,14 @@ beforeAll(async () => {
 
 afterAll(() => node.http.close());
 
-/** Goes through a proxy's path prefix, with URLs normalized as in a browser. @param isOld - Whether the node lacks `delimiter`. */
-function clientOf(token: string, isOld = (): boolean => false, { app } = node.http): RaftdbClient {
+/** Goes through a proxy's path prefix, with URLs normalized as in a browser. */
+function clientOf(token: string): RaftdbClient {
   const transport = new FetchTransport(async (target, init) => {
     requests += 1;
     const { pathname, search } = new URL(target);
-    const url = pathname.slice('/proxy'.length) + (isOld() ? search.replace('delimiter=', 'unknown=') : search);
+    const url = pathname.slice('/proxy'.length) + search;
     const { method, headers, body } = init as { method: 'GET'; headers: Record<string, string>; body: string };
-    const response = await app.inject({ method, url, headers, body });
+    const response = await node.http.app.inject({ method, url, headers, body });
     return new Response(response.body, { status: response.statusCode });
   });
   return new RaftdbClient({ endpoints: 'http://localhost/proxy/', token, transport, json: exactJson });
@@ -66,18 +65,6 @@ test('a delimiter combines with the other parameters', async () => {
   expect(await get('/key')).not.toHaveProperty('prefixes');
 });
 
-test('a cluster without a history lists all pages, unless keys change between them', async () => {
-  const http = await startHttp();
-  const store = clientOf('', undefined, http);
-  await store.putMany({ 'a/1': 1, 'b/1': 1 });
-  expect(await all(store.children('', { pageSize: 1 }))).toEqual([{ prefix: 'a/' }, { prefix: 'b/' }]);
-  const items = store.list('', { pageSize: 1 });
-  await items.next();
-  await store.put('c', 1);
-  await expect(items.next()).rejects.toThrow('Keys changed during the listing');
-  await http.close();
-});
-
 test('a token lists folders and locks only within its prefix', async () => {
   const limited = clientOf(await node.createToken({ access: 'read', prefix: 'app/' }));
   expect((await limited.page('app/', { delimiter: '/', after: 'a' })).prefixes).toEqual(['app/b/', 'app/c/']);
@@ -87,37 +74,26 @@ test('a token lists folders and locks only within its prefix', async () => {
   }
 });
 
-test.each([
-  ['new', (): boolean => false],
-  ['old', (): boolean => true],
-  ['mixed', (): boolean => requests % 3 === 0],
-])('the client lists the same children from %s nodes', async (kind, isOld) => {
+test('the client lists the children that the model has', async () => {
+  const root = 'new';
   const keys = [...new Set(await fc.sample(names(1, 5), { seed: 1, numRuns: 40 })), 'e\uffff/', 'e😀'].map(
-    (key) => kind + key,
+    (key) => root + key,
   );
   // The highest keys that their folders can hold.
   for (const end of ['', '\u007f', '\u07ff', '\uffff']) {
-    keys.push(`${kind.padEnd(23 - Buffer.byteLength(end), 'x')}/${'\u{10ffff}'.repeat(250)}${end}`);
+    keys.push(`${root.padEnd(23 - Buffer.byteLength(end), 'x')}/${'\u{10ffff}'.repeat(250)}${end}`);
   }
   await client.putMany(keys.map((key) => [key, 1] as const));
-  const reader = clientOf(node.root, isOld);
   const property = fc.property(listings, async ({ delimiter, limit: pageSize, ...range }) => {
-    const [prefix, after] = [kind + range.prefix, kind + (range.after ?? '')];
+    const [prefix, after] = [root + range.prefix, root + (range.after ?? '')];
     const expected = modelListing(keys, { prefix, delimiter, after });
-    for await (const entry of reader.children(prefix, { delimiter, after, pageSize })) {
+    for await (const entry of client.children(prefix, { delimiter, after, pageSize })) {
       expect('key' in entry ? entry.key : entry.prefix).toBe(expected.shift());
     }
     expect(expected).toEqual([]);
   });
   const whole = { prefix: '', delimiter: '/', after: null };
   await fc.assert(property, { seed: 1, numRuns: 20, examples: [[{ ...whole, limit: 1 }], [{ ...whole, limit: 99 }]] });
-});
-
-test("an old node's empty page that ends at the name of a folder does not hide it", async () => {
-  const page = await groupedPage({ prefix: 'app/', delimiter: '/', after: undefined }, async (after) =>
-    after === undefined ? { items: [], next: 'app/b/', revision: 1 } : client.page('app/', { after }),
-  );
-  expect(page.prefixes).toEqual(['app/b/', 'app/c/']);
 });
 
 test('later pages of children have the revision of the first', async () => {

@@ -267,9 +267,9 @@ export const clientDefects: readonly Defect[] = [
     bug: 'an update sends the remaining TTL that it has read',
     edits: [
       {
-        file: `${client}/updating/lifetime-keeper.ts`,
-        before: 'refusedUntilMs = -Infinity',
-        after: 'refusedUntilMs = Infinity',
+        file: `${client}/updating/updates.ts`,
+        before: '{ keepTtl: true }',
+        after: 'item.lease ? { keepTtl: true } : { ttl: `${Math.max(1000, item.remainingMs)}ms` }',
       },
     ],
     check: 'update',
@@ -281,7 +281,7 @@ export const clientDefects: readonly Defect[] = [
     bug: 'an update detaches a key from its lease',
     edits: [
       {
-        file: `${client}/updating/lifetime-keeper.ts`,
+        file: `${client}/updating/updates.ts`,
         before: '(item.lease ?? item.remainingMs)',
         after: 'item.remainingMs',
       },

@@ -32,21 +32,6 @@ test.each([
   expect(proxied.link.sent).not.toContain('retention: 1ms');
 });
 
-test('an increment gets UPGRADE_PENDING from a node that lacks the route', async () => {
-  proxied = await ProxiedNode.start();
-  proxied.link.edit = (chunk) => chunk.replace('/increment/', '/undefined/');
-  const { status, text } = await proxied.call('POST /increment/a');
-  expect([status, JSON.parse(text)]).toMatchObject([503, { code: 'UPGRADE_PENDING' }]);
-});
-
-test('so does a transaction with an increment, while another one keeps the refusal of the node', async () => {
-  proxied = await ProxiedNode.start();
-  proxied.link.edit = (chunk) => chunk.replace('POST /txn', 'POST /nxt');
-  const send = (op: string) => proxied.call('POST /txn', { body: `{"then": [{"op": "${op}", "key": "a"}]}` });
-  expect(JSON.parse((await send('increment')).text)).toMatchObject({ code: 'UPGRADE_PENDING' });
-  expect(JSON.parse((await send('delete')).text)).toMatchObject({ code: 'NOT_FOUND' });
-});
-
 test('a write that may have been applied says so, and one that was never sent says that', async () => {
   proxied = await ProxiedNode.start();
   const { link } = proxied;

@@ -84,8 +84,7 @@ export async function* storedVersions(
       }
     }
   } catch (error) {
-    // The last two come from a cluster that is too old to keep a history.
-    if (!hasCode(error, 'KEY_NOT_FOUND', 'INVALID_PARAMETER', 'UPGRADE_PENDING')) {
+    if (!hasCode(error, 'KEY_NOT_FOUND')) {
       throw error;
     }
   }

@@ -10,9 +10,6 @@ const retriesMax = 8;
 /** A wrong clock costs the idle connections at most this often, or each call of a burst would close those of the others. */
 const idleKeptMs = 2000;
 
-/** Nodes up to 0.6.0 do not say why they end a wait. The response to its next attempt does. */
-const unexplainedRefusal = 'Send a token that is valid';
-
 /** Takes calls past a node that refuses a valid JWT because its clock is wrong. */
 export class ClockRefusals {
   private keepsIdleUntilMs = -Infinity;
@@ -40,8 +37,8 @@ export class ClockRefusals {
     return true;
   }
 
-  private isClockRefusal({ error, attempt: { call, token } }: Failed): boolean {
-    const refusals = [...Object.values(jwtTimeRefusals), ...((call.waitMs ?? 0) > 0 ? [unexplainedRefusal] : [])];
+  private isClockRefusal({ error, attempt: { token } }: Failed): boolean {
+    const refusals = Object.values(jwtTimeRefusals);
     if (error.code !== 'UNAUTHENTICATED' || !refusals.some((refusal) => error.message.startsWith(refusal))) {
       return false;
     }

@@ -84,7 +84,7 @@ export class Expiry {
 
   /** Takes the verdict of the latest attempt. */
   recordFailure({ error, happened }: Verdict, sentMs: number): void {
-    // An attempt that asks for the time can take effect only in a cluster that ignores expiries.
+    // An attempt that asks for the time can take effect only if a proxy drops its expiry.
     this.isFixed ||= happened !== 'no' && this.text !== unknownExpiry;
     this.recordTime(error, sentMs);
   }
@@ -105,7 +105,7 @@ export class Expiry {
     const isUpload = call.kind === 'upload';
     const endMs = isUpload ? Infinity : nowMs + deadline.limitsAt(nowMs).wholeMs + driftMs;
     const retentionMs = Math.min(time.retentionMs, isUpload ? defaultRetentionMs : deadline.retentionMs);
-    // A lost request for the time may have left a record, just before the level rose.
+    // A lost request for the time may have left a record, if the proxy on its way drops expiries.
     const recordAgeMs = call.idempotencyKey === undefined ? 0 : deadline.uncertainMs;
     return expiryText(time, Math.min(endMs - sentMs, Math.max(0, retentionMs - recordAgeMs)));
   }

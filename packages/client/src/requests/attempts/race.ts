@@ -175,7 +175,7 @@ function mayWin(failed: Failed): boolean {
 
 /** Nodes keep idempotency records by token, and only until the expiry. If either differed, both attempts could take effect. */
 function asCopy(copy: Attempt, { attempt: original }: TrackedAttempt): Attempt {
-  // The probe has proved level 8, at which an attempt that asks for the time is always rejected.
+  // A node always rejects an attempt that asks for the time.
   assert(
     original.expiry === unknownExpiry ||
       (copy.expiry === original.expiry && copy.call.idempotencyKey === original.call.idempotencyKey),

@@ -5,7 +5,7 @@ import type { Attempt, Failed } from './attempt.js';
 /** A longer body needs more than one round trip on a new connection, so it is not sent just to be rejected. */
 export const rejectedBodyBytesMax = 16 * 1024;
 
-/** It needs no permission, and changes nothing in a cluster that ignores expiries. */
+/** It needs no permission, and changes nothing if a proxy drops its expiry. */
 const emptyTransaction = { method: 'POST', path: '/txn?redirect=false', body: '{"then":[{"op":"txn"}]}' } as const;
 
 /** A short attempt that asks for the log time in place of a call. It never succeeds, so it cannot pass for the call's result. */
@@ -15,7 +15,7 @@ export function timeRequestFor(call: Call): Pick<Attempt, 'call' | 'parser'> {
   return { call: { ...request, kind: 'timeRequest' }, parser: refuseSuccess };
 }
 
-/** Whether such an attempt shows that it gets no time: the cluster is below level 8, or a proxy refuses the route. */
+/** Whether such an attempt shows that it gets no time: a proxy drops the expiry, or refuses the route. */
 export function isTimeWithheld(call: Call, { attempt, error, next }: Failed): boolean {
   if (attempt.call.kind !== 'timeRequest') {
     return false;

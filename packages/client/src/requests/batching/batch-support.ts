@@ -3,7 +3,7 @@ import type { Call } from '../call.js';
 import { resultsIn } from './channel.js';
 import type { Channel } from './channel.js';
 
-/** The pause before the next probe doubles after each failure, so that a client notices an upgrade at little cost. */
+/** The pause before the next probe doubles after each failure, so that a client notices the end of a refusal at little cost. */
 const firstPauseMs = 5000;
 const pauseMsMax = 5 * 60_000;
 

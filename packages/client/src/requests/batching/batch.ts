@@ -258,7 +258,7 @@ export class Batch {
       size?.recordTooLarge(this.bytes);
       return;
     }
-    if (isWrongSite(error) || isObstructed(this.failures) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
+    if (isWrongSite(error) || isObstructed(this.failures)) {
       support.recordRefusal();
     }
     if (this.body !== null && hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER')) {

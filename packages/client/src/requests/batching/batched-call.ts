@@ -1,8 +1,6 @@
 import type { BatchResult } from '../../../../../src/api/batches.js';
-import type { RaftdbError } from '../../errors.js';
 import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel } from '../../runtime.js';
-import { predatesIncrements } from '../../values/older-nodes.js';
 import type { Parser } from '../attempts/attempt.js';
 import type { Call, Operation } from '../call.js';
 import type { WriteOrder } from '../ordering/write-order.js';
@@ -22,7 +20,7 @@ export interface CallParts {
 interface ResultSource {
   readonly origin: string;
   readonly requestId: string | null;
-  /** An earlier attempt may take effect, or may have, although this one is forbidden or has reached an older node. */
+  /** An earlier attempt may take effect, or may have, although this one is forbidden. */
   readonly isUndecided: boolean;
 }
 
@@ -76,7 +74,8 @@ export class BatchedCall {
     const text = JSON.stringify({ ...result, requestId, detail: result.detail?.replace(/^operations\S+: /, '') });
     const failure = { kind: 'status', status: result.status, retryAfter: null, text, json: JSON } as const;
     const { error } = verdictOf(failure, { origin, canTakeEffect: true });
-    this.fail(isUndecided && isUnrecorded(error) ? unlessUncertain(error, [{ happened: 'unknown' }]) : error);
+    // A forbidden operation neither finds nor leaves an idempotency record.
+    this.fail(isUndecided && error.code === 'FORBIDDEN' ? unlessUncertain(error, [{ happened: 'unknown' }]) : error);
     return true;
   }
 
@@ -93,9 +92,4 @@ export class BatchedCall {
       order.run({ ...call, startedMs }, parser).then(this.resolve, this.fail);
     }
   }
-}
-
-/** Whether a batch can get this refusal without finding or leaving its idempotency record. */
-function isUnrecorded(error: RaftdbError): boolean {
-  return error.code === 'FORBIDDEN' || predatesIncrements(error);
 }
