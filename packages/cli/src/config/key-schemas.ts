@@ -1,6 +1,5 @@
 import { isConcealed } from '../../../../src/api/concealed.js';
 import type { AttachedSchema } from '../../../../src/api/schemas.js';
-import { hasCode } from '../../../client/src/index.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 
 /** The schemas that the token may read. Whoever may read a key may read its own schema, so none is missed for a value that was read. */
@@ -11,16 +10,9 @@ export class KeySchemas {
     this.concealing = all.filter(({ schema }) => isConcealed(schema));
   }
 
-  /** Fails unless the schemas are known, so that no error reveals a value. Nodes before 0.4.0 have none. */
+  /** Fails unless the schemas are known, so that no error reveals a value. */
   static async load(client: RaftdbClient): Promise<KeySchemas> {
-    try {
-      return new KeySchemas(await client.listSchemas());
-    } catch (error) {
-      if (hasCode(error, 'NOT_FOUND')) {
-        return new KeySchemas([]);
-      }
-      throw error;
-    }
+    return new KeySchemas(await client.listSchemas());
   }
 
   hasOwn(key: string): boolean {

@@ -13,8 +13,8 @@ Warnings of a member:
   REMNANTS              Its free space, or data that it set aside, may hold erased or unencrypted
                         values (docs/guides/secrets.md).
 
-  status lists the warnings of all members. Members that do not report in time, or run 0.6.0 or
-  older, are listed as unchecked. If such an older node responds, no member is checked.
+  status lists the warnings of all members. Members that do not report in time are listed as
+  unchecked.
 
 Open clusters:
   If the cluster requires no token, every form of status prints a warning to standard error, and

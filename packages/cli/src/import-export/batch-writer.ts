@@ -8,9 +8,6 @@ import type { Entry, Origin, Skipped } from './entry.js';
 const batchKeysMax = 500;
 const batchCharactersMax = 500_000;
 
-const needsUpgrade =
-  'bytes need feature level 6. Upgrade all nodes, run `raftctl level raise`, and import the file again';
-
 /** The client, or a stand-in such as a dry run. */
 export interface WriteTarget {
   /** Maximum number of keys per `putMany`, if the target has a lower limit than the client. */
@@ -23,7 +20,7 @@ export interface WriteTarget {
 /** Writes entries in order, in batches. Of two entries with the same key, the later one wins. */
 export class BatchWriter {
   written = 0;
-  /** The entries that the cluster refused for their size, or because it cannot store bytes yet. */
+  /** The entries that the cluster refused for their size. */
   readonly refused: Skipped[] = [];
   private readonly batch = new Map<string, Entry>();
   private characters = 0;
@@ -66,11 +63,7 @@ export class BatchWriter {
       await this.client.putMany(values, { signal: this.signal });
       this.written += entries.length;
     } catch (error) {
-      const binary = entries.filter((entry) => 'bytes' in entry);
-      if (hasCode(error, 'UPGRADE_PENDING') && binary.length > 0) {
-        this.refused.push(...binary.map(({ key }) => ({ key, why: needsUpgrade })));
-        await this.write(entries.filter((entry) => 'json' in entry));
-      } else if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE')) {
+      if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE')) {
         throw error;
       } else if (entries.length === 1) {
         await this.writeAlone(first);
@@ -92,10 +85,10 @@ export class BatchWriter {
         : client.putRaw(entry.key, text, { signal }));
       this.written += 1;
     } catch (error) {
-      if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE', 'UPGRADE_PENDING')) {
+      if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE')) {
         throw error;
       }
-      this.refused.push({ key: entry.key, why: error.code === 'UPGRADE_PENDING' ? needsUpgrade : error.message });
+      this.refused.push({ key: entry.key, why: error.message });
     }
   }
 }

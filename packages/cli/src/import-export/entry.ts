@@ -13,10 +13,7 @@ export interface Skipped {
   readonly why: string;
 }
 
-/**
- * In an export, this suffix marks the key of a binary value. No key contains NUL, so no JSON value is mistaken for
- * bytes, and a raftctl before 0.4.0 reports an invalid key instead of storing the base64 as a string.
- */
+/** In an export, this suffix marks the key of a binary value. No key contains NUL, so no JSON value is mistaken for bytes. */
 export const bytesSuffix = '\0base64';
 
 /** The default of `value-bytes-max`. The dry run of an export assumes it, because it must also work without a cluster. */

@@ -8,9 +8,9 @@ import { CommandFailure } from '../exit-codes.js';
 /** Windows, some network file systems and write-only directories do not allow a directory to be synced. */
 const cannotSync: readonly unknown[] = ['EACCES', 'EINVAL', 'EISDIR', 'ENOTSUP', 'EPERM'];
 
-/** The name of the file that a draft was to replace; null if this is no draft. Before 0.4.0 a draft had no random part. */
+/** The name of the file that a draft was to replace; null if this is no draft. */
 export function targetOfDraft(name: string): string | null {
-  return /^(.+?)(?:\.[0-9a-f]{12})?\.new$/s.exec(name)?.[1] ?? null;
+  return /^(.+)\.[0-9a-f]{12}\.new$/s.exec(name)?.[1] ?? null;
 }
 
 export interface DraftOptions {

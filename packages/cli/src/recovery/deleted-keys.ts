@@ -1,9 +1,7 @@
 import type { Deletion, DeletionPage } from '../../../../src/api/answers.js';
-import { hasCode } from '../../../client/src/index.js';
 import type { ReadOptions } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import type { Context } from '../command.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { printList } from '../output/listing.js';
 import { DeletionSteps } from './deletion-steps.js';
 import { undoCommand } from './undo.js';
@@ -12,12 +10,13 @@ type Flags = Pick<ReadOptions, 'level'>;
 
 /** `raftctl ls --deleted`. */
 export async function listDeleted(context: Context<Flags>, prefix: string): Promise<void> {
-  const { output } = context;
+  const { client, output, options } = context;
   const steps = new DeletionSteps();
   async function* deletions(): AsyncGenerator<Deletion, void> {
     let after: string | undefined;
     do {
-      const page = await readPage(context, { prefix, after });
+      const query = queryOf({ prefix, after, level: options.level, deleted: true });
+      const page = await client.request<DeletionPage>('GET', `/key${query}`);
       for (const deletion of page.deletions) {
         steps.add(deletion);
         yield deletion;
@@ -42,22 +41,5 @@ export async function listDeleted(context: Context<Flags>, prefix: string): Prom
     }
     const command = undoCommand(context, { prefix, revision: latest.revision - 1, flags: ['--dry-run'] });
     output.note(`To preview a rollback to before the latest deletion: ${command}`);
-  }
-}
-
-async function readPage(
-  { client, options: { level } }: Context<Flags>,
-  range: { readonly prefix: string; readonly after: string | undefined },
-): Promise<DeletionPage> {
-  try {
-    return await client.request<DeletionPage>('GET', `/key${queryOf({ ...range, level, deleted: true })}`);
-  } catch (error) {
-    if (hasCode(error, 'INVALID_PARAMETER')) {
-      throw new CommandFailure(
-        '--deleted needs a node newer than 0.5.0. `raftctl history KEY` shows when one key was deleted.',
-        exitCodes.refused,
-      );
-    }
-    throw error;
   }
 }

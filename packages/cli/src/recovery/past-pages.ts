@@ -10,12 +10,10 @@ interface PastRange extends Pick<ListOptions, 'after' | 'keysOnly'> {
   readonly limit: number;
 }
 
-const fromBackup = 'the folder from a backup with `raftctl restore LOCATION --prefix FOLDER`.';
-
 /**
  * A page of the keys at a revision, in which those with a lease or a TTL are marked.
  *
- * @throws CommandFailure if the history or the node cannot provide it.
+ * @throws CommandFailure if the history no longer has the revision.
  */
 export async function pastPage(client: RaftdbClient, range: PastRange, options?: CallOptions): Promise<MarkedPage> {
   try {
@@ -23,14 +21,7 @@ export async function pastPage(client: RaftdbClient, range: PastRange, options?:
   } catch (error) {
     if (hasCode(error, 'REVISION_GONE')) {
       throw new CommandFailure(
-        `Revision ${range.revision} is no longer in the history, which begins at revision ${String(error.details.oldest)}. Restore ${fromBackup}`,
-        exitCodes.refused,
-      );
-    }
-    // Older nodes refuse a parameter that they do not know.
-    if (hasCode(error, 'INVALID_PARAMETER', 'UPGRADE_PENDING')) {
-      throw new CommandFailure(
-        `A rollback to revision ${range.revision} needs a node newer than 0.5.0, which reports the keys that had a lease or TTL. Select an upgraded node with --endpoints, or restore ${fromBackup}`,
+        `Revision ${range.revision} is no longer in the history, which begins at revision ${String(error.details.oldest)}. Restore the folder from a backup with \`raftctl restore LOCATION --prefix FOLDER\`.`,
         exitCodes.refused,
       );
     }

@@ -109,24 +109,15 @@ export class Guard {
 
   /** Moves clients off the surplus members, then has the leader remove them while they still vote. */
   private async shrink(cluster: ClusterState): Promise<void> {
-    const { members, replicas } = this.plan.target;
+    const { members } = this.plan.target;
     const down = cluster.members.filter((member) => member.voter && !this.isSurplus(member) && !isHealthy(member));
     if (down.length > 0) {
       throw refusal(
         `The leader has no contact with ${idsOf(down)}, which would remain. Repair that before scaling down.`,
       );
     }
-    const drain = { members, drainOnly: true };
-    if ((await this.announce(cluster, drain)).includes('unsupported')) {
-      if (cluster.members.some(({ id }) => ordinalOf(id, this.plan) >= replicas)) {
-        throw refusal(
-          `Nodes older than 0.3.0 cannot scale down in one step. Upgrade them first, or set memberCount=${members} and lower replicaCount once the other members are removed.`,
-        );
-      }
-      return;
-    }
     const drained = await this.until('Not every member could be told to drain.', async (current) =>
-      (await this.announce(current, drain)).every((result) => result === 'accepted'),
+      (await this.announce(current, { members, drainOnly: true })).every((result) => result === 'accepted'),
     );
     if (drained.members.some((member) => this.isSurplus(member) && isHealthy(member))) {
       this.world.log('Draining the surplus members.');

@@ -33,7 +33,7 @@ export interface Size {
   readonly drainOnly: boolean;
 }
 
-export type Announced = 'accepted' | 'unsupported' | 'failed';
+export type Announced = 'accepted' | 'failed';
 
 /** The deployed pods, as the guard reaches them. */
 export interface Pods {
@@ -91,8 +91,8 @@ export class HttpPods implements Pods {
     try {
       await this.withPod(id, (client) => client.request('PUT', '/cluster/size', { body: size }));
       return 'accepted';
-    } catch (error) {
-      return error instanceof RaftdbError && error.status === 404 ? 'unsupported' : 'failed';
+    } catch {
+      return 'failed';
     }
   }
 

@@ -10,7 +10,7 @@ import { HttpPods } from './pods.js';
 export async function runGuard(planJson: string, directory: string, flags: ConnectionOptions): Promise<void> {
   const plan = JSON.parse(planJson) as Plan;
   const log = (line: string): void => void process.stdout.write(`${line}\n`);
-  const deployed = readDeployed(directory, plan.target);
+  const deployed = readDeployed(directory);
   if (deployed === null) {
     log('Nothing is deployed yet.');
     return;
@@ -19,15 +19,7 @@ export async function runGuard(planJson: string, directory: string, flags: Conne
   await new Guard(plan, deployed, { pods, log, sleep, now: () => performance.now() }).run();
 }
 
-function readDeployed(directory: string, target: Release): Release | null {
-  const [release, count] = [join(directory, 'release.json'), join(directory, 'members')];
-  if (existsSync(release)) {
-    return JSON.parse(readFileSync(release, 'utf8')) as Release;
-  }
-  if (!existsSync(count)) {
-    return null;
-  }
-  // Charts before 0.3.0 record only the member count, and their pod template always differs.
-  const members = Number(readFileSync(count, 'utf8'));
-  return { ...target, members, replicas: members, podTemplate: '' };
+function readDeployed(directory: string): Release | null {
+  const file = join(directory, 'release.json');
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Release) : null;
 }

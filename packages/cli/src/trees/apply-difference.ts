@@ -68,7 +68,7 @@ async function maybeApplyAtOnce(
     await guarded.commit(values, deleted, { signal: context.interruption() });
     return true;
   } catch (error) {
-    if (hasCode(error, 'VALUE_TOO_LARGE', 'UPGRADE_PENDING')) {
+    if (hasCode(error, 'VALUE_TOO_LARGE')) {
       // The steps store a large text in a more compact form. They must not begin if a key would still be refused.
       await checkDifference(context, difference, source);
       return false;

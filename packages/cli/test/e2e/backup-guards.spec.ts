@@ -223,16 +223,3 @@ describe('a restore from a series', () => {
     ]);
   });
 });
-
-it.each([
-  ['INVALID_PARAMETER', 'This route accepts no parameters in the query string.', '--bump-revision'],
-  ['INVALID_BACKUP', 'The backup cannot be used: it has format 3, this program reads up to 2', 'A backup with tokens'],
-])('a restore explains the %s of a node of 0.5.0', async (code, detail, feature) => {
-  writeFileSync(join(folder, 'f'), backups.data);
-  const run = await raftctl(['restore', 'f', '--yes', '--bump-revision', '5'], (request, response) => {
-    request.resume().on('end', () => {
-      response.writeHead(400, { 'content-type': 'application/problem+json' }).end(JSON.stringify({ code, detail }));
-    });
-  });
-  expect(run).toMatchObject({ code: 4, errors: expect.stringContaining(`${feature} needs nodes of version 0.6.0`) });
-});

@@ -66,10 +66,3 @@ it('names the prefixes that del has deleted', async () => {
     /^To undo.* --prefix a\/ --to 0 --endpoints \S+\nraftctl: Deleted the keys under "a\/", then stopped at "b\/"/,
   );
 });
-
-it('imports the other keys into a cluster that cannot store bytes yet, and says what to do', async () => {
-  const pending: Reply = [503, { code: 'UPGRADE_PENDING', detail: 'The cause.' }];
-  const run = await raftctl(['import', '-'], [pending, [200, { revision: 1 }]], '{"a\\u0000base64":"//4=","b":1}');
-  expect(run).toMatchObject({ code: 0, out: 'Imported 1 key from raftdb, 1 skipped\n' });
-  expect(run?.errors).toMatch(/^Skipped "a": .*level 6.*`raftctl level raise`/);
-});

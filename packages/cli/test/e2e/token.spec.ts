@@ -9,7 +9,7 @@ const id = 'abcdefghijkl';
 const secret = 's'.repeat(43);
 const paths: string[] = [];
 
-/** Like an older node, it reports success for anything in place of an id. */
+/** It reports success for anything in place of an id. */
 const server = createServer((request, response) => {
   paths.push(request.url?.split('?')[0] ?? '');
   response.setHeader('content-type', 'application/json').end('{}');

@@ -244,8 +244,8 @@ describe('a directory', () => {
   itStoresBackups({ root: '.', put, names });
 
   it('loses abandoned drafts, but not one that is being written', async () => {
-    const abandoned = await put(`drafts/${nameOf(2020)}.new`, 'x');
-    const active = await put(`drafts/${nameOf(2021)}.new`, 'x');
+    const abandoned = await put(`drafts/${nameOf(2020)}.0123456789ab.new`, 'x');
+    const active = await put(`drafts/${nameOf(2021)}.0123456789ab.new`, 'x');
     utimesSync(abandoned, 0, 0);
     await raftctl(['backup', 'drafts']);
     expect([abandoned, active].map(existsSync)).toEqual([false, true]);

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../../../client/src/index.js';
 import { tokensRequired } from '../../src/auth-status.js';
-import { pastPage } from '../../src/recovery/past-pages.js';
 
 function clientOfNode(status: number, body: object): RaftdbClient {
   const transport = new FetchTransport(() => Promise.resolve(Response.json(body, { status })));
@@ -18,11 +17,5 @@ it.each([
 ])('if /rights responds with %i %j, tokens are required: %s', async (status, body, expected) => {
   const client = clientOfNode(status, body);
   expect(await tokensRequired(client, {})).toBe(expected);
-  await client.close();
-});
-
-it('does not roll back through a node that cannot mark expiring keys', async () => {
-  const client = clientOfNode(400, { code: 'INVALID_PARAMETER' });
-  await expect(pastPage(client, { prefix: 'a/', revision: 1, limit: 1 })).rejects.toThrow('newer than 0.5.0');
   await client.close();
 });

@@ -86,7 +86,6 @@ it.each<[string, Partial<Case>, string]>([
   ['other storage', { target: { storage: '9Gi' } }, 'Resize volumes'],
   ['a scale-down without a leader', { target: sized(1), observe: () => ({ kind: 'down' }) }, 'no leader'],
   ['a scale-down to a pod that is down', { health: '-++', target: sized(1) }, 'db-0, which would remain'],
-  ['a scale-down of old nodes', { target: sized(1), response: 'unsupported' }, 'set memberCount=1'],
   ['a scale-down that a node has missed', { target: sized(1), response: 'failed' }, 'told to drain'],
   ['a scale-down whose members stay', { target: sized(1), observe: () => up('+++') }, 'has not removed'],
 ])('refuses %s', async (_what, change, reason) => {
@@ -102,7 +101,6 @@ it.each<[string, Partial<Case>, Record<string, number>]>([
   ],
   ['does not drain dead members', { health: '+++--', target: sized(3) }, { 'drain 3': 0, 'resize 3': 0 }],
   ['announces a scale-up', { target: sized(5) }, { 'resize 5': 0 }],
-  ['leaves memberCount to old nodes', { target: { members: 1 }, response: 'unsupported' }, { 'drain 1': 0 }],
   ['allows the repair of a cluster that is down', { observe: () => ({ kind: 'down' }) }, {}],
   [
     'allows a resize that the chart has approved',

@@ -63,7 +63,7 @@ async function planIfWanted(
     // Damage can be the reason too, and has another remedy.
     await backup.verify();
     throw new CommandFailure(
-      `${backup.file} has no tokens: only \`raftctl backup --recipient\` includes them, from feature level 8 on. Restore it without --tokens, and create new ones. Nothing was changed.`,
+      `${backup.file} has no tokens: only \`raftctl backup --recipient\` includes them. Restore it without --tokens, and create new ones. Nothing was changed.`,
       exitCodes.refused,
     );
   }

@@ -1,8 +1,6 @@
 import type { Restored } from '../../../../../src/api/answers.js';
-import { hasCode } from '../../../../client/src/index.js';
 import type { RestoreOptions } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
-import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import type { StoredBackup } from './stored-backup.js';
 
 export type UploadFlags = Pick<RestoreOptions, 'idempotencyKey' | 'bumpRevision'>;
@@ -43,20 +41,6 @@ export function upload(
     if (signal.aborted && !reading.signal.aborted) {
       output.note(wasSent ? 'The restore may have happened.' : 'Nothing was changed.');
     }
-    throw explainOlderNode(error);
+    throw error;
   });
-}
-
-function explainOlderNode(error: unknown): unknown {
-  const needsUpgrade = (what: string): CommandFailure =>
-    new CommandFailure(
-      `${what} needs nodes of version 0.6.0 or later. Upgrade them first. Nothing was changed.`,
-      exitCodes.refused,
-    );
-  if (hasCode(error, 'INVALID_PARAMETER') && error.message.includes('no parameters')) {
-    return needsUpgrade('--bump-revision');
-  }
-  return hasCode(error, 'INVALID_BACKUP') && error.message.includes('has format 3,')
-    ? needsUpgrade('A backup with tokens')
-    : error;
 }

@@ -1,4 +1,4 @@
-import { RaftdbError } from '../../../../client/src/index.js';
+import { hasCode } from '../../../../client/src/index.js';
 import type { Backup, ReadOptions } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import type { Encrypt } from '../age/encrypt.js';
@@ -8,17 +8,6 @@ import type { Summarizer } from '../summary.js';
 export interface NewBackupFlags extends Pick<ReadOptions, 'level'> {
   readonly recipient?: readonly [string, ...string[]];
 }
-
-const needsLevel = 'that needs feature level 8. `raftctl level` shows what holds it back';
-const needsAdmin = 'that needs an admin token';
-
-/** Refusals that concern only the tokens. A backup of the keys is better than none. */
-const reasonsWithoutTokens: Readonly<Partial<Record<string, string>>> = {
-  INVALID_PARAMETER: needsLevel,
-  UPGRADE_PENDING: needsLevel,
-  UNAUTHENTICATED: needsAdmin,
-  FORBIDDEN: needsAdmin,
-};
 
 /** Only a backup that will be encrypted has tokens. */
 export async function requestBackup({
@@ -32,12 +21,12 @@ export async function requestBackup({
   try {
     return await client.backup({ ...call, tokens });
   } catch (error) {
-    const reason = tokens && error instanceof RaftdbError ? reasonsWithoutTokens[error.code] : undefined;
-    if (reason === undefined) {
+    // A backup of the keys is better than none.
+    if (!tokens || !hasCode(error, 'UNAUTHENTICATED', 'FORBIDDEN')) {
       throw error;
     }
     const backup = await client.backup(call);
-    output.note(`Warning: this backup does not include the tokens, because ${reason}.`);
+    output.note('Warning: this backup does not include the tokens, because that needs an admin token.');
     return backup;
   }
 }
