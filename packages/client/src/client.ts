@@ -571,8 +571,9 @@ export class RaftdbClient extends Reader {
    * Sends any request of the HTTP API, such as `GET /cluster`. The option `body` is sent as JSON. Binary values in the
    * response stay in base64, and no namespace applies.
    *
-   * It adds an idempotency key to writes of keys, locks, leases and schemas, and retries them, as it does every PUT,
-   * PATCH and DELETE. Any other POST whose outcome is unknown is retried only if you pass an `idempotencyKey`.
+   * It retries writes, and adds an idempotency key where the route takes one. The exceptions are a POST to `/batch`,
+   * `/token`, `/restore`, `/join` or `/cluster/*`: after an unknown outcome it is retried only if you pass an
+   * `idempotencyKey`.
    */
   async request<Body = unknown>(
     method: Method,

@@ -19,7 +19,7 @@ import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
 import type { Namespace } from './namespace.js';
 import { getOperation } from './operations.js';
-import { awaitedRevision } from './requests/call.js';
+import { kindAt } from './requests/call.js';
 import type { Call, CallOptions, Operation } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
 import { isBytes } from './values/bytes.js';
@@ -264,7 +264,7 @@ export class Reader extends Writer {
 
 function readCall(path: string, { signal, timeoutMs }: ReadOptions, operation?: Operation): Call {
   return {
-    kind: awaitedRevision(path) > 0 ? 'waitingRead' : 'read',
+    kind: kindAt(path, 'read'),
     method: 'GET',
     path,
     signal,

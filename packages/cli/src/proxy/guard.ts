@@ -1,19 +1,19 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { parseBind } from '../../../../src/lib/address.js';
+import type { Method } from '../../../client/src/index.js';
+import { findRoute, isProxied } from '../../../client/src/requests/routes.js';
+import type { ProxiedRoute } from '../../../client/src/requests/routes.js';
 import { isLoopback } from './listen-address.js';
 import { Refusal } from './refusal.js';
 
-/** What the proxy serves. `GET /lease` is missing, because it is for administrators. */
-const routes: readonly (readonly [path: RegExp, methods: string])[] = [
-  [/^\/key$/, 'DELETE, GET, HEAD, POST'],
-  [/^\/key\//, 'DELETE, GET, HEAD, PUT'],
-  [/^\/increment\//, 'POST'],
-  [/^\/(?:txn|batch|lease)$/, 'POST'],
-  [/^\/lease\/[^/]+$/, 'DELETE, GET, HEAD'],
-  [/^\/lease\/[^/]+\/keepalive$/, 'POST'],
-  [/^\/lock\//, 'DELETE, GET, HEAD, POST'],
-  [/^\/(?:lock|watch|livez)$/, 'GET, HEAD'],
-];
+export interface Admitted {
+  readonly route: ProxiedRoute;
+  /** The method for the node. */
+  readonly method: Method;
+  readonly path: string;
+}
+
+const methods = ['DELETE', 'GET', 'HEAD', 'PATCH', 'POST', 'PUT'] as const;
 
 /** Another proxy on the way to a node may decode and resolve it, which would lead to any route. Some take a backslash for a slash. */
 const dotSegment = /(?:[/\\]|%2f|%5c)(?:\.|%2e){1,2}(?:$|[/\\;]|%2f|%5c)/i;
@@ -21,20 +21,14 @@ const dotSegment = /(?:[/\\]|%2f|%5c)(?:\.|%2e){1,2}(?:$|[/\\;]|%2f|%5c)/i;
 /**
  * Decides whether a request may use the proxy's token.
  *
- * @returns Its path. @throws Refusal.
+ * @throws Refusal.
  */
-export function admit({ method = '', url = '', headers }: IncomingMessage): string {
+export function admit({ method = '', url = '', headers }: IncomingMessage): Admitted {
   requireLocalProgram(headers);
   const [path = ''] = url.split(/[?#]/, 1);
-  const allow = routes.find(([pattern]) => pattern.test(path))?.[1];
-  if (allow === undefined) {
-    throw new Refusal(
-      'FORBIDDEN',
-      'The proxy serves only /key, /increment, /txn, /batch, /lease, /lock and /watch. Call a node for other routes.',
-    );
-  }
-  if (!allow.split(', ').includes(method)) {
-    throw new Refusal('METHOD_NOT_ALLOWED', `Allowed methods: ${allow}.`, { allow });
+  const route = findRoute(methodForNode(method), path);
+  if (!isProxied(route)) {
+    throw routeRefusal(path);
   }
   if (dotSegment.test(path)) {
     throw new Refusal(
@@ -42,7 +36,7 @@ export function admit({ method = '', url = '', headers }: IncomingMessage): stri
       'The proxy refuses a path with the segment . or .. in it. Use such a key in POST /txn.',
     );
   }
-  return path;
+  return { route, method: methodForNode(method), path };
 }
 
 function requireLocalProgram(headers: IncomingHttpHeaders): void {
@@ -63,4 +57,19 @@ function requireLocalProgram(headers: IncomingHttpHeaders): void {
       'The proxy uses its own token for all callers. Remove the Authorization header, or call a node.',
     );
   }
+}
+
+/** Only the body of an error tells the client whether to retry, so `HEAD` is sent as `GET`. */
+function methodForNode(method: string): Method {
+  return method === 'HEAD' ? 'GET' : (method as Method);
+}
+
+function routeRefusal(path: string): Refusal {
+  const allow = methods.filter((method) => isProxied(findRoute(methodForNode(method), path))).join(', ');
+  return allow === ''
+    ? new Refusal(
+        'FORBIDDEN',
+        'The proxy serves only /key, /increment, /txn, /batch, /lease, /lock and /watch. Call a node for other routes.',
+      )
+    : new Refusal('METHOD_NOT_ALLOWED', `Allowed methods: ${allow}.`, { allow });
 }

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { framingFaultOf } from '../../../../src/api/framing.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import type { Forwarder } from '../../../client/src/forwarding/forwarder.js';
-import type { Method } from '../../../client/src/index.js';
+import { maintainsLease } from '../../../client/src/requests/routes.js';
 import { Bodies } from './bodies.js';
 import type { BodyLimits, Caller } from './bodies.js';
 import { admit } from './guard.js';
@@ -131,8 +131,8 @@ export class ProxyServer {
 
   private async respondTo(caller: Caller): Promise<ForwardedResponse> {
     const { request, signal } = caller;
-    const { method, url: target = '', headers } = request;
-    const path = admit(request);
+    const { url: target = '', headers } = request;
+    const { route, method, path } = admit(request);
     const fault = framingFaultOf(headers);
     if (fault !== null) {
       throw new Refusal(fault.code, fault.detail);
@@ -141,20 +141,11 @@ export class ProxyServer {
       return alive;
     }
     // No lock is lost to an overload.
-    if (!/^\/(?:lease|lock)\//.test(path) || (method === 'POST' && path.startsWith('/lock/'))) {
+    if (!maintainsLease(route)) {
       this.requireRoom();
     }
     const body = await this.bodies.read(caller);
-    // Only the body of an error tells the client whether to retry.
-    return this.forwarder
-      .forward({
-        method: method === 'HEAD' ? 'GET' : (method as Method),
-        target,
-        headers,
-        body,
-        signal,
-      })
-      .then(withProxyRemedy);
+    return this.forwarder.forward({ route, method, target, headers, body, signal }).then(withProxyRemedy);
   }
 
   /** Stays silent if the caller would take the error for the response to an earlier request, which may take effect. */

@@ -6,6 +6,8 @@ import { RaftdbError } from '../errors.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { Call, Method } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
+import { maintainsLease } from '../requests/routes.js';
+import type { ProxiedRoute } from '../requests/routes.js';
 import { isFromNode } from '../requests/verdict.js';
 import type { HttpAnswer } from '../transport/transport.js';
 import { Target } from './target.js';
@@ -14,6 +16,7 @@ type Headers = Readonly<Record<string, string>>;
 
 /** A request of the HTTP API, as another program has sent it. */
 export interface ForwardedRequest {
+  readonly route: ProxiedRoute;
   readonly method: Method;
   /** Path and query. */
   readonly target: string;
@@ -119,7 +122,8 @@ export class Exchange {
     // The client wraps a refusal if another attempt is still uncertain. That of a lock or lease tells the caller what to do all the same.
     const { cause, code } = error;
     const wrapped = cause instanceof RaftdbError && cause.code === code ? this.refusals.get(cause) : undefined;
-    return wrapped !== undefined && /^\/(?:lock|lease)\//.test(this.target.path)
+    const { route } = this.request;
+    return wrapped !== undefined && (route.proxyKind === 'lock' || maintainsLease(route))
       ? this.responseOf(wrapped, (text) => text.replace(/\}\s*$/, ',"mayHaveHappened":true}\n'))
       : null;
   }

@@ -2,8 +2,8 @@ import type { RaftdbClient } from '../client.js';
 import { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
-import { awaitedRevision } from '../requests/call.js';
-import type { Kind } from '../requests/kinds.js';
+import { kindAt } from '../requests/call.js';
+import { needsIdempotencyKey } from '../requests/routes.js';
 import { Exchange } from './exchange.js';
 import type { ForwardedRequest, ForwardedResponse } from './exchange.js';
 import { forwardLock } from './forward-lock.js';
@@ -12,7 +12,7 @@ import { ResumingWatch } from './resuming-watch.js';
 
 /**
  * Performs the requests of other programs with a client's failover, idempotency keys, expiries and credentials, and returns the responses
- * of the nodes. It knows the routes for keys, increments, transactions, batches, leases, locks and watches. `raftctl proxy` is its only user.
+ * of the nodes. `raftctl proxy` is its only user.
  */
 export class Forwarder {
   private readonly parts: ClientParts;
@@ -49,34 +49,21 @@ export class Forwarder {
   }
 
   private perform(exchange: Exchange): Promise<ForwardedResponse> {
-    const { target, call, requester } = exchange;
-    const { path, waitMs } = target;
-    if (path === '/watch' && !target.has('wait')) {
+    const { target, call, requester, request } = exchange;
+    const kind = request.route.proxyKind;
+    const { waitMs } = target;
+    if (kind === 'watch' && !target.has('wait')) {
       return new ResumingWatch(exchange, this.parts, this.waits.child(call.signal)).open();
     }
-    if (path === '/watch' && waitMs !== null) {
+    if (kind === 'watch' && waitMs !== null) {
       return forwardPoll(exchange, waitMs, this.waits.child(call.signal));
     }
-    if (call.method === 'POST' && path.startsWith('/lock/')) {
+    if (kind === 'lock') {
       return forwardLock(exchange, (waitMs === null ? requester.lifecycle.work : this.waits).child(call.signal));
     }
-    const kind = kindOf(exchange);
-    const needsKey = call.method !== 'GET' && kind !== 'keepAlive';
-    const idempotencyKey = call.idempotencyKey ?? (needsKey ? requester.newIdempotencyKey() : undefined);
-    return exchange.send({ kind, idempotencyKey });
+    const idempotencyKey =
+      call.idempotencyKey ?? (needsIdempotencyKey(kind) ? requester.newIdempotencyKey() : undefined);
+    // A watch gets here with an invalid `wait`, which the node refuses.
+    return exchange.send({ kind: kindAt(target.text, kind === 'watch' ? 'read' : kind), idempotencyKey });
   }
-}
-
-/** Leases and locks get the client's reserved connections, so that a burst of writes costs no caller its lock. */
-function kindOf({ call: { method }, target }: Exchange): Kind {
-  if (awaitedRevision(target.text) > 0) {
-    return 'waitingRead';
-  }
-  if (/^\/(?:lease|lock)\//.test(target.path)) {
-    return method === 'DELETE' ? 'release' : 'keepAlive';
-  }
-  if (method === 'GET') {
-    return 'read';
-  }
-  return target.path === '/lease' ? 'lease' : 'write';
 }

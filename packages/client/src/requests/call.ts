@@ -124,3 +124,11 @@ export function awaitedRevision(path: string): number {
   const named = path.includes('revision=') ? [...path.matchAll(/[?&](?:min-)?revision=(\d+)/g)] : [];
   return named.reduce((highest, [, digits]) => Math.max(highest, Number(digits)), 0);
 }
+
+/** Moves a call that waits for a revision out of the lane of the writes that would bring it. */
+export function kindAt(path: string, kind: Kind): Kind {
+  if (awaitedRevision(path) === 0) {
+    return kind;
+  }
+  return kind === 'command' ? 'waitingBatch' : 'waitingRead';
+}

@@ -36,9 +36,9 @@ export interface Rules {
 
 const table = {
   read: { lane: 'calls', ifLost: 'race', isRead: true },
-  /** A read with `minRevision` or `revision`. */
+  /** A read with `minRevision` or `revision`, or such a batch that has an idempotency key. */
   waitingRead: { lane: 'waitingReads', ifLost: 'race' },
-  /** A `request()` of a batch with `min-revision`. It may contain writes without an idempotency key. */
+  /** A `request()` of a batch with `min-revision` and without an idempotency key. It may contain writes. */
   waitingBatch: { lane: 'waitingReads', ifLost: 'wait' },
   healthCheck: { lane: 'probes', ifLost: 'race' },
   write: { lane: 'calls', ifLost: 'race' },

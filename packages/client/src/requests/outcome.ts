@@ -1,26 +1,21 @@
 import { RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
-import { isWrite, routeOf } from './call.js';
+import { isWrite } from './call.js';
 import type { Call } from './call.js';
 import { rulesOf } from './kinds.js';
+import { findRoute } from './routes.js';
 import { isTimeout } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
-/**
- * The refusals on which programs branch, each with the routes at which it is final. It is final if the nodes remember it under the
- * idempotency key, or if it can never cease to hold. An attempt that had taken effect before would have left its result instead.
- * `final-codes.spec.ts` checks each row against the state machine.
- */
-const finalRoutes: Readonly<Partial<Record<ErrorCode, readonly string[]>>> = {
-  CONDITION_FAILED: ['key'],
-  OUT_OF_RANGE: ['increment', 'txn'],
-  NOT_AN_INTEGER: ['increment', 'txn'],
-  // At `/lock`, an earlier attempt may have acquired or released the lock.
-  LOCK_LOST: ['key', 'increment', 'txn'],
-  // Another attempt of a transaction may take a branch without that lease, and one of an increment may find the key.
-  LEASE_NOT_FOUND: ['key'],
-  LOCKED: [],
-};
+/** The refusals on which programs branch. They keep their code although another attempt may have taken effect. */
+const branchingCodes: readonly ErrorCode[] = [
+  'CONDITION_FAILED',
+  'OUT_OF_RANGE',
+  'NOT_AN_INTEGER',
+  'LOCK_LOST',
+  'LEASE_NOT_FOUND',
+  'LOCKED',
+];
 
 /** The error of a call that has given up, from the verdicts of all its attempts. */
 export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError {
@@ -45,22 +40,23 @@ export function isConclusive(call: Call, { error, happened, next }: Verdict): bo
   );
 }
 
-function isFinal({ idempotencyKey, path }: Call, error: RaftdbError): boolean {
+function isFinal({ idempotencyKey, method, path }: Call, error: RaftdbError): boolean {
   // A put with `keepTtl` needs its lease only while the key is missing.
   const mayNeedNoLease = error.code === 'LEASE_NOT_FOUND' && new URLSearchParams(/\?.*/.exec(path)?.[0]).has('keepTtl');
-  return idempotencyKey !== undefined && !mayNeedNoLease && finalRoutesOf(error)?.includes(routeOf(path)) === true;
+  const isListed = findRoute(method, path)?.finalCodes?.includes(error.code) === true;
+  return idempotencyKey !== undefined && isListed && !mayNeedNoLease && !isFromOtherCluster(error);
 }
 
 /** Another cluster, which names itself, knows nothing of the other attempts. */
-function finalRoutesOf({ code, details }: RaftdbError): readonly string[] | undefined {
-  return 'clusterId' in details ? undefined : finalRoutes[code];
+function isFromOtherCluster({ details }: RaftdbError): boolean {
+  return 'clusterId' in details;
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */
 export function unlessUncertain(
   error: RaftdbError,
   verdicts: readonly Pick<Verdict, 'happened'>[],
-  keepsCode = finalRoutesOf(error) !== undefined,
+  keepsCode = branchingCodes.includes(error.code) && !isFromOtherCluster(error),
 ): RaftdbError {
   if (error.mayHaveHappened || verdicts.every(({ happened }) => happened === 'no')) {
     return error;

@@ -10,9 +10,9 @@ export const clientDefects: readonly Defect[] = [
     bug: 'a transaction denies its effect after a refusal that holds only for one of its branches',
     edits: [
       {
-        file: `${client}/requests/outcome.ts`,
-        before: "LEASE_NOT_FOUND: ['key']",
-        after: "LEASE_NOT_FOUND: ['key', 'txn']",
+        file: `${client}/requests/routes.ts`,
+        before: "'NOT_AN_INTEGER', 'LOCK_LOST'",
+        after: "'NOT_AN_INTEGER', 'LOCK_LOST', 'LEASE_NOT_FOUND'",
       },
     ],
     check: 'outcome',
