@@ -19,18 +19,30 @@ const branchingCodes: readonly ErrorCode[] = [
 
 /** The error of a call that has given up, from the verdicts of all its attempts. */
 export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError {
-  // A node that redirects has not failed, and a refused token was replaced if another attempt has followed.
-  const errors = verdicts
-    .map(({ error }) => error)
-    .filter(({ status, code }) => status !== 307 && code !== 'UNAUTHENTICATED');
   const last = verdicts.at(-1);
   if (last === undefined) {
     return new RaftdbError('The call timed out before it was sent.', { code: 'UNREACHABLE', status: null });
   }
-  // The last attempt may have had no time left. What a node has said tells more, and so does what the network said.
-  const telling = errors.findLast(({ status }) => status !== null) ?? errors.findLast((error) => !isTimeout(error));
-  const error = last.next === 'stop' ? last.error : (telling ?? last.error);
+  const error = last.next === 'stop' ? last.error : mostInformative(verdicts.map((verdict) => verdict.error));
   return isConclusive(call, last) ? error : unlessUncertain(error, verdicts);
+}
+
+/** The latest error of the highest rank. @param errors - At least one. */
+function mostInformative(errors: readonly RaftdbError[]): RaftdbError {
+  return errors.reduce((best, error) => (rankOf(error) >= rankOf(best) ? error : best));
+}
+
+/** How much an error says about why a call has failed: 2 for a response, 1 for a fault of the network, 0 for nothing. */
+function rankOf(error: RaftdbError): number {
+  // A node that redirects has not failed, and a refused token was replaced if another attempt has followed.
+  if (error.status === 307 || error.code === 'UNAUTHENTICATED') {
+    return 0;
+  }
+  if (error.status !== null) {
+    return 2;
+  }
+  // An attempt also times out if the earlier ones have left it no time.
+  return isTimeout(error) ? 0 : 1;
 }
 
 /** Whether a refusal is the result of the call, whatever becomes of its other attempts. */
