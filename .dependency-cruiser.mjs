@@ -259,7 +259,7 @@ export default {
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
         pathNot:
-          '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|url)|^src/tls/pem|node_modules/croner/',
+          '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|json/|url)|^src/tls/pem|node_modules/croner/',
         dependencyTypesNot: ['core'],
       },
     },

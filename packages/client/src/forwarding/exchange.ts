@@ -11,6 +11,7 @@ import type { ProxiedRoute } from '../requests/routes.js';
 import { isFromNode } from '../requests/verdict.js';
 import type { HttpAnswer } from '../transport/transport.js';
 import { Target } from './target.js';
+import { withMember } from './with-member.js';
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -31,6 +32,10 @@ export interface ForwardedResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
+}
+
+export interface WholeResponse extends ForwardedResponse {
+  readonly body: Uint8Array;
 }
 
 /** `Accept` is not among them, because it selects only the form of a watch. */
@@ -99,15 +104,14 @@ export class Exchange {
   }
 
   /** Performs a call, and returns its whole response. */
-  async send(call: Pick<Call, 'kind'> & Partial<Call>): Promise<ForwardedResponse> {
+  async send(call: Pick<Call, 'kind'> & Partial<Call>): Promise<WholeResponse> {
     await this.requester.text({ ...this.call, ...call });
     return this.lastSuccess();
   }
 
-  /** @param edit - Changes the text of the body. */
-  lastSuccess(edit?: (text: string) => string): ForwardedResponse {
+  lastSuccess(): WholeResponse {
     assert(this.success !== undefined, 'a call has succeeded');
-    return this.responseOf(this.success, edit);
+    return this.responseOf(this.success);
   }
 
   /** The response of a node that an error stands for; null if the error is the client's own. */
@@ -123,9 +127,11 @@ export class Exchange {
     const { cause, code } = error;
     const wrapped = cause instanceof RaftdbError && cause.code === code ? this.refusals.get(cause) : undefined;
     const { route } = this.request;
-    return wrapped !== undefined && (route.proxyKind === 'lock' || maintainsLease(route))
-      ? this.responseOf(wrapped, (text) => text.replace(/\}\s*$/, ',"mayHaveHappened":true}\n'))
-      : null;
+    if (wrapped === undefined || !(route.proxyKind === 'lock' || maintainsLease(route))) {
+      return null;
+    }
+    const response = this.responseOf(wrapped);
+    return { ...response, body: withMember(response.body, 'mayHaveHappened', true) };
   }
 
   headersOf(response: HttpAnswer): Headers {
@@ -142,11 +148,10 @@ export class Exchange {
     }
   }
 
-  private responseOf(response: HttpAnswer, edit?: (text: string) => string): ForwardedResponse {
+  private responseOf(response: HttpAnswer): WholeResponse {
     const { status, received } = response;
     assert(received !== undefined, 'the transport keeps the bytes of a response');
-    const body = edit === undefined ? received : new TextEncoder().encode(edit(new TextDecoder().decode(received)));
-    return { status, headers: this.headersOf(response), body };
+    return { status, headers: this.headersOf(response), body: received };
   }
 }
 

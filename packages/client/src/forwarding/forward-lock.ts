@@ -5,6 +5,7 @@ import { LockRequest } from '../locking/lock-request.js';
 import type { Grant } from '../locking/lock-request.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
 import { outlastOutage } from './outlast-outage.js';
+import { withMember } from './with-member.js';
 
 /**
  * Acquires a lock for the caller, who renews and releases it. A request that fails or is abandoned is cancelled, unless it has the
@@ -27,7 +28,8 @@ export async function forwardLock(exchange: Exchange, scope: Scope): Promise<For
   }
   // The caller counts the time to live from its own request, and the node has measured only the last attempt.
   const waitedMs = Math.floor(exchange.sentMs - startMs) + grant.waitedMs;
-  return exchange.lastSuccess((text) => text.replace(/("waitedMs": ?)\d+/, `$1${waitedMs}`));
+  const response = exchange.lastSuccess();
+  return { ...response, body: withMember(response.body, 'waitedMs', waitedMs) };
 }
 
 /** Waits in pieces, because a retry has the expiry of its first attempt. They keep the position in the queue by their idempotency key. */

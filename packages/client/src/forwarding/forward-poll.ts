@@ -1,16 +1,14 @@
 import type { Scope } from '../lifetime/scope.js';
 import type { Call } from '../requests/call.js';
-import type { Exchange, ForwardedResponse } from './exchange.js';
+import { objectIn } from '../requests/verdict.js';
+import type { Exchange, ForwardedResponse, WholeResponse } from './exchange.js';
 import { outlastOutage } from './outlast-outage.js';
-
-/** The beginning of a response without events, which `pretty` may have indented. */
-const withoutEvents = /^\{\s*"revision":\s*(\d+),\s*"events":\s*\[\s*\]/;
 
 /** A long poll of a watch. If its node fails, the next one waits for the rest of the time. */
 export async function forwardPoll(exchange: Exchange, waitMs: number, scope: Scope): Promise<ForwardedResponse> {
   const { requester, target, call } = exchange;
   const endMs = scope.runtime.nowMs() + waitMs;
-  const send = (read: Parameters<Exchange['send']>[0]): Promise<ForwardedResponse> =>
+  const send = (read: Parameters<Exchange['send']>[0]): Promise<WholeResponse> =>
     outlastOutage(exchange, { scope, endMs }, () => exchange.send(read));
   const poll = (headers: Call['headers']): Promise<ForwardedResponse> =>
     send({
@@ -33,6 +31,7 @@ export async function forwardPoll(exchange: Exchange, waitMs: number, scope: Sco
   }
   // Without a cursor, a retry would miss the changes since the first attempt.
   const present = await send({ kind: 'read', path: target.withWait(1).text, signal: scope });
-  const revision = withoutEvents.exec(new TextDecoder().decode(present.body as Uint8Array))?.[1];
-  return revision === undefined ? present : poll({ ...call.headers, 'last-event-id': revision });
+  const { revision, events } = objectIn(new TextDecoder().decode(present.body)) ?? {};
+  const isEmpty = Array.isArray(events) && events.length === 0;
+  return isEmpty ? poll({ ...call.headers, 'last-event-id': String(revision) }) : present;
 }

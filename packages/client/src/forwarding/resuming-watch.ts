@@ -1,9 +1,10 @@
+import type { Holder } from '../../../../src/api/answers.js';
 import { heartbeatHeader, heartbeatParameter } from '../../../../src/api/failover.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { ResponseStream } from '../requests/response-stream.js';
-import { isInterruption, isLocalShutdown } from '../requests/verdict.js';
+import { isInterruption, isLocalShutdown, objectIn } from '../requests/verdict.js';
 import { isOtherCluster, reconnecting, silenceMsMax } from '../watching/connection.js';
 import type { WatchClient } from '../watching/connection.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
@@ -19,11 +20,12 @@ interface NodeEvent {
   readonly name: string;
   /** Null if further events belong to it. */
   readonly id: string | null;
+  /** A JSON object on one line, with at least the member `revision`. */
   readonly data: string;
 }
 
 /**
- * One stream for the caller, made of as many connections to nodes as it takes. It reads server-sent events, whose data it never parses.
+ * One stream for the caller, made of as many connections to nodes as it takes. It reads server-sent events, and passes their data on as it is.
  * A node repeats the events after the last `id` when a watch resumes, so those are held back.
  */
 export class ResumingWatch {
@@ -36,8 +38,8 @@ export class ResumingWatch {
   private isOtherCluster = false;
   /** Whether the caller has a part of a revision that was too large to hold back. */
   private hasPart = false;
-  /** The latest holder that the caller has got. Each connection begins with the current one. */
-  private holder: string | null = null;
+  /** The fence of the latest holder that the caller has got; 0: nobody. Each connection begins with the current one. */
+  private fence: number | null = null;
 
   /** @param scope - Its reason becomes that of the event `end`. */
   constructor(
@@ -157,7 +159,7 @@ export class ResumingWatch {
     this.clusterId = clusterId ?? this.clusterId;
     if (isOther) {
       this.isOtherCluster = true;
-      this.holder = null;
+      this.fence = null;
     }
     return !isOther;
   }
@@ -166,19 +168,18 @@ export class ResumingWatch {
     if (name !== 'holder') {
       return false;
     }
-    const before = this.holder;
-    this.holder = data.slice(data.indexOf('"holder"'));
-    return this.holder === before;
+    const before = this.fence;
+    const holder = objectIn(data)?.holder as Holder | null | undefined;
+    this.fence = holder?.fence ?? 0;
+    return this.fence === before;
   }
 
   private endEvent(revision: number, reason: string): string {
     return this.format({ name: 'end', id: null, data: JSON.stringify({ revision, reason }) });
   }
 
-  private format({ name, id, data }: NodeEvent): string {
-    return this.isLines
-      ? `{"event":"${name}",${data.slice(1)}\n`
-      : `${id === null ? '' : `id: ${id}\n`}event: ${name}\ndata: ${data}\n\n`;
+  private format(event: NodeEvent): string {
+    return this.isLines ? jsonLineOf(event) : serverSentOf(event);
   }
 
   private headersOf({ response }: ResponseStream): ForwardedResponse['headers'] {
@@ -209,6 +210,15 @@ async function* eventsOf(stream: ResponseStream): AsyncGenerator<NodeEvent, void
       id = null;
     }
   }
+}
+
+/** The name becomes the first member of the data. That needs no parse, which every change of every watch would pay for. */
+function jsonLineOf({ name, data }: NodeEvent): string {
+  return `{"event":"${name}",${data.slice('{'.length)}\n`;
+}
+
+function serverSentOf({ name, id, data }: NodeEvent): string {
+  return `${id === null ? '' : `id: ${id}\n`}event: ${name}\ndata: ${data}\n\n`;
 }
 
 async function* encoded(first: string, rest: AsyncIterable<string>): AsyncGenerator<Uint8Array, void> {
