@@ -85,7 +85,7 @@ async function* leavesOf(
   }
 }
 
-export function notAMapping({ name }: ImportFile): CommandFailure {
+function notAMapping({ name }: ImportFile): CommandFailure {
   return new CommandFailure(
     `${name} is not a YAML mapping or a JSON object. To store it as one value, use \`raftctl put KEY --file FILE\`.`,
     exitCodes.wrongUse,

@@ -14,7 +14,7 @@ export function ScopeText({ scope }: { readonly scope: SchemaScope }): VNode {
   );
 }
 
-export function kindOf(scope: SchemaScope): 'key' | 'prefix' {
+function kindOf(scope: SchemaScope): 'key' | 'prefix' {
   return 'key' in scope ? 'key' : 'prefix';
 }
 

@@ -15,7 +15,7 @@ export interface Versions {
   readonly older: Version | undefined;
 }
 
-export const versionsPerPage = 10;
+const versionsPerPage = 10;
 
 /** Reads the changes before a revision, or the latest ones. */
 export async function readVersions(
