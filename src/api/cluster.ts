@@ -93,15 +93,15 @@ export interface NodeStatus {
   readonly warnings?: readonly Warning[];
   /** As in {@link Cluster}. */
   readonly tokensRequired?: boolean;
-  readonly memory: { readonly rssBytes: number; readonly limitBytes?: number };
+  readonly memory: { readonly rssBytes: number; readonly limitBytes: number };
   readonly node: {
     readonly id: string;
-    readonly clusterId?: string | null;
+    readonly clusterId: string | null;
     readonly phase: string;
     /** Why the storage failed or is unavailable. */
-    readonly failure?: string | null;
+    readonly failure: string | null;
     /** How the cluster excluded this node. */
-    readonly exclusion?: string | null;
+    readonly exclusion: string | null;
   };
   readonly raft: { readonly role: string };
   readonly log: { readonly bytes: number };

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { nodeCondition } from './node-condition.js';
 
-const node = { id: 'n1', phase: 'running', failure: null, exclusion: null };
+const node = { id: 'n1', clusterId: 'c', phase: 'running', failure: null, exclusion: null };
 
 test.each([
   [{ phase: 'recovering', failure: 'refused\n\u001b[2J' }, 'The storage of n1 is unavailable: refused\\n\\u001b[2J\n'],

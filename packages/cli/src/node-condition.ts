@@ -14,7 +14,7 @@ export function nodeCondition(
   if (node.phase === 'starting') {
     return `${node.id} is loading its data. ${askAnother}`;
   }
-  if (typeof node.exclusion === 'string') {
+  if (node.exclusion !== null) {
     return `${node.id} is no longer a member; its log says how it can join again. ${askAnother}`;
   }
   return leaderId === null && alarms.length === 0
@@ -23,5 +23,5 @@ export function nodeCondition(
 }
 
 export function storageFailure({ id, failure }: NodeStatus['node']): string | null {
-  return typeof failure === 'string' ? `The storage of ${id} is unavailable: ${inLine(failure)}` : null;
+  return failure === null ? null : `The storage of ${id} is unavailable: ${inLine(failure)}`;
 }

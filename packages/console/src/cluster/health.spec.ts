@@ -31,7 +31,7 @@ const data: Cluster = {
   alarms: [],
 };
 const down = { healthy: false };
-const node = { id: 'n0', phase: 'running' };
+const node = { id: 'n0', clusterId: 'c', phase: 'running', failure: null, exclusion: null };
 const storage = { usedBytes: 1, freeBytes: 0, isFull: false, encryptionKey: null, erasedIndex: 0, hasRemnants: false };
 
 it.each<[string, Partial<Cluster>]>([
