@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { findRoute, needsIdempotencyKey, routes } from './routes.js';
+import { findRoute, needsIdempotencyKey, routes } from '../../src/requests/routes.js';
 
 interface Document {
   readonly paths: Record<string, Record<string, { readonly parameters?: readonly { readonly name: string }[] }>>;

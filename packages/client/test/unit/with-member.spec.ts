@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { withMember } from './with-member.js';
+import { withMember } from '../../src/forwarding/with-member.js';
 
 const stored = String.raw`{"n": 1, "2": 12345678901234567890, "1": 1.0, "s": "é\u00e9\"n\": 1}"}`;
 
