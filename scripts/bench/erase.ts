@@ -78,7 +78,7 @@ async function eraseEverywhere(client: RaftdbClient): Promise<void> {
   await client.delete('secret');
   const { index } = await client.erase('secret');
   await until(async () => {
-    const { storage = [], warnings } = await client.request<ClusterWarnings>('GET', '/cluster/warnings');
+    const { storage, warnings } = await client.request<ClusterWarnings>('GET', '/cluster/warnings');
     assert.deepEqual(warnings, []);
     return storage.filter(({ erasedIndex, hasRemnants }) => erasedIndex >= index && !hasRemnants).length === 3;
   });
