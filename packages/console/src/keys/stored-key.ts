@@ -1,5 +1,5 @@
 import { hasCode, rawJson } from 'raftdb-client';
-import type { Item, Lifetime, RaftdbClient, ReadOptions } from 'raftdb-client';
+import type { Item, Lifetime, PutOptions, RaftdbClient, ReadOptions } from 'raftdb-client';
 import { requireJson } from '../lib/json-text.js';
 import { fileOf, isSameValue, valueFrom } from '../lib/value.js';
 import type { Value } from '../lib/value.js';
@@ -76,8 +76,7 @@ export async function saveKey(
   if (current?.lock !== undefined) {
     throw new Error('This key holds a lock, which a write would break. Nothing was changed.');
   }
-  const expires = (current?.lease ?? current?.remainingMs) !== undefined;
-  const options = { ifRevision, ...(lifetime ?? (expires && { keepTtl: true })) };
+  const options = { ifRevision, ...(lifetime ?? keptLifetime(current)) };
   try {
     const { revision } = await (file ? client.putRaw(name, file, options) : client.put(name, sent, options));
     return { kind: 'saved', revision };
@@ -133,4 +132,8 @@ async function lockHeldBy(
     }
     throw error;
   }
+}
+
+function keptLifetime(stored: StoredKey | null): Pick<PutOptions, 'keepTtl'> {
+  return (stored?.lease ?? stored?.remainingMs) === undefined ? {} : { keepTtl: true };
 }
