@@ -231,7 +231,7 @@ describe('every operation', () => {
 test('the errors that a caller handles are listed, and the general ones share a response', () => {
   const statusesOf = (method: string) =>
     Object.keys(document.paths['/key/{path}']?.[method]?.responses ?? {}).join(' ');
-  expect(statusesOf('put')).toBe('200 307 400 404 409 412 413 422 503 504 507 default');
+  expect(statusesOf('put')).toBe('200 307 400 404 409 412 413 422 504 507 default');
   expect(statusesOf('get')).toBe('200 304 307 400 404 410 412 503 504 default');
 });
 
