@@ -31,9 +31,7 @@ export class TestServer {
 
   /** Starts an empty server. */
   static async start(): Promise<TestServer> {
-    const server = new TestServer(await InMemoryNode.start());
-    await untilHistoryIsKept(server.options());
-    return server;
+    return new TestServer(await InMemoryNode.start());
   }
 
   /** Returns the options for a client of this server. Call it again for each client. */
@@ -63,22 +61,5 @@ export class TestServer {
   /** Stops the server. */
   async stop(): Promise<void> {
     await this.node.stop();
-  }
-}
-
-/** A new node accepts writes a moment before it has a feature level, and keeps no history of them. A read of the history awaits the level. */
-async function untilHistoryIsKept({ endpoints, transport }: TestServerOptions): Promise<void> {
-  const request = {
-    method: 'GET',
-    base: new URL(endpoints),
-    path: '/key/any?history=true',
-    headers: {},
-    body: null,
-  } as const;
-  try {
-    const response = await transport.send({ ...request, signal: null, patienceMs: Infinity, wholeMs: null });
-    await response.text();
-  } finally {
-    transport.close();
   }
 }

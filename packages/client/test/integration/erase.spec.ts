@@ -9,7 +9,7 @@ let client: RaftdbClient;
 beforeEach(async () => {
   server = await startTestServer();
   client = new RaftdbClient(optionsThrough(server, (_request, send) => send()));
-  // That waits for the feature level.
+  // That gets the log time.
   await client.erase('ready');
 });
 

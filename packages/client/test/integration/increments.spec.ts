@@ -24,7 +24,7 @@ beforeEach(async () => {
       return response;
     }),
   );
-  // That waits for the feature level, and gets the log time.
+  // That gets the log time.
   await client.increment('ready');
   sent = [];
 });

@@ -17,7 +17,6 @@ let sent: HttpRequest[];
 beforeEach(async () => {
   startVirtualClock();
   server = await startTestServer();
-  // A transaction waits until the new cluster has its feature level.
   await connect(server.options()).txn({ then: [{ op: 'put', key: 'level', value: 1 }] });
   sent = [];
 });
