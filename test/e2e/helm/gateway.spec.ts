@@ -1,6 +1,5 @@
-import { BackendTLSPolicy } from '@kubernetes-models/gateway-api/gateway.networking.k8s.io/v1/BackendTLSPolicy';
-import { HTTPRoute } from '@kubernetes-models/gateway-api/gateway.networking.k8s.io/v1/HTTPRoute';
 import { expect, it } from '@jest/globals';
+import { extraPath } from '../../support/extras/extras.js';
 import { describeWithHelm, render, renderNotes } from '../../support/helm/helm.js';
 import type { Values } from '../../support/helm/helm.js';
 import { all, one, pathsOf } from '../../support/helm/manifests.js';
@@ -10,10 +9,18 @@ const routed = (set: Values['set'] = {}): Manifest[] => render({ variant: 'gatew
 const ruleOf = (objects: readonly Manifest[]) => one(objects, 'HTTPRoute').spec.rules[0];
 const ingress = { 'ingress.enabled': true, 'ingress.hosts[0].host': 'kv.example.com' };
 
+type Model = new (data: Manifest) => { validate(): void };
+
+async function modelOf(kind: 'HTTPRoute' | 'BackendTLSPolicy'): Promise<Model> {
+  const file = extraPath(`@kubernetes-models/gateway-api/gateway.networking.k8s.io/v1/${kind}.js`);
+  return ((await import(file)) as Record<typeof kind, Model>)[kind];
+}
+
 describeWithHelm('the HTTPRoute', () => {
-  it('and its policy satisfy the schemas of the Gateway API', () => {
-    const validating = (Model: new (data: never) => { validate(): void }, object: Manifest) => () => {
-      new Model(object as never).validate();
+  it('and its policy satisfy the schemas of the Gateway API', async () => {
+    const [HTTPRoute, BackendTLSPolicy] = [await modelOf('HTTPRoute'), await modelOf('BackendTLSPolicy')];
+    const validating = (Model: Model, object: Manifest) => () => {
+      new Model(object).validate();
     };
     expect(validating(HTTPRoute, one(routed(), 'HTTPRoute'))).not.toThrow();
     expect(validating(BackendTLSPolicy, one(routed(), 'BackendTLSPolicy'))).not.toThrow();

@@ -2,13 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
+import { extraPath } from '../../support/extras/extras.js';
 import { describeWithHelm, render, variants } from '../../support/helm/helm.js';
 import { one } from '../../support/helm/manifests.js';
 import type { Manifest } from '../../support/helm/manifests.js';
-
-const modules = fileURLToPath(new URL('../../../node_modules', import.meta.url));
 
 /** Where the type of an object is declared, by its version. */
 const packages: Readonly<Record<string, string>> = {
@@ -35,7 +33,7 @@ function program(objects: readonly Manifest[]): string {
 function compile(files: Readonly<Record<string, string>>): string[] {
   const folder = mkdtempSync(join(tmpdir(), 'raftdb-chart-types-'));
   try {
-    symlinkSync(modules, join(folder, 'node_modules'));
+    symlinkSync(extraPath(), join(folder, 'node_modules'));
     for (const [name, text] of Object.entries(files)) {
       writeFileSync(join(folder, name), text);
     }
@@ -48,7 +46,7 @@ function compile(files: Readonly<Record<string, string>>): string[] {
     };
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: Object.keys(files) }));
-    const { stdout } = spawnSync(process.execPath, [join(modules, 'typescript/bin/tsc'), '-p', folder], {
+    const { stdout } = spawnSync(process.execPath, [extraPath('typescript/bin/tsc'), '-p', folder], {
       encoding: 'utf8',
       cwd: folder,
     });

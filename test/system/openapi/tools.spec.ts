@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { extraPath } from '../../support/extras/extras.js';
 
 const env = { ...process.env, REDOCLY_TELEMETRY: 'off', REDOCLY_SUPPRESS_UPDATE_NOTICE: 'true' };
 let cluster: ProcessCluster;
@@ -62,21 +63,18 @@ test('a generated client compiles in strict mode, writes, lists, locks, runs a t
 const values = ['text', '1.10', '[7]', '', 1.5, 0, true, false, null, [7], [], { a: { b: [null] } }, 'grüß "😀"\n'];
 
 test.each([
-  ['orval', ['node_modules/orval/dist/bin/orval.mjs']],
-  [
-    'hey-api',
-    ['node_modules/@hey-api/openapi-ts/bin/run.js', '-i', './openapi.json', '-o', 'hey-api', '--no-log-file'],
-  ],
+  ['orval', 'orval/dist/bin/orval.mjs', []],
+  ['hey-api', '@hey-api/openapi-ts/bin/run.js', ['-i', './openapi.json', '-o', 'hey-api', '--no-log-file']],
 ])(
   'the client of %s stores every JSON type, and reports a missing key and a failed condition',
-  async (name, generate) => {
+  async (name, generator, args) => {
     const { url } = cluster.node('node01');
     const output = { target: 'orval.ts', client: 'fetch', baseUrl: url, urlEncodeParameters: true };
     await writeFile(
       join(folder, 'orval.config.mjs'),
       `export default ${JSON.stringify({ raftdb: { input: 'openapi.json', output } })}`,
     );
-    await runNode(...generate);
+    await runNode(extraPath(generator), ...args);
     await copyFile(new URL(`./${name}-program.ts.txt`, import.meta.url), join(folder, `${name}-program.ts`));
     await runNode(
       'node_modules/typescript/bin/tsc',
