@@ -8,7 +8,7 @@ const imports = {
   backup: ['state-machine', 'lib'],
   ports: ['raft'],
   dns: [],
-  config: ['lib'],
+  config: ['files', 'lib'],
   lifecycle: ['lib'],
   tls: ['files', 'metrics', 'lifecycle', 'config', 'lib'],
   metrics: ['config'],
@@ -283,11 +283,12 @@ export default {
       name: 'raftctl-stands-alone',
       severity: 'error',
       comment:
-        "raftctl knows the server's responses, backup files and byte budget, but neither its state machine nor its services.",
+        "raftctl knows the server's responses, backup files, text decoder and byte budget, but neither its state machine nor its services.",
       from: { path: '^packages/cli/src/' },
       to: {
         path: '^src/',
-        pathNot: '^src/(api|backup|lib)/|^src/process/proxy-options|^src/http/connections/byte-budget',
+        pathNot:
+          '^src/(api|backup|lib)/|^src/files/file-text|^src/process/proxy-options|^src/http/connections/byte-budget',
       },
     },
     {

@@ -1,5 +1,6 @@
 /** Reads PEM as people store it, for the node and for the client. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { decodeFileText, encodingFault } from '../files/file-text.js';
 
 /** Certificates or settings for them that cannot be used, with the reason and the remedy. */
 export class CertificateError extends Error {
@@ -93,7 +94,7 @@ export function keyPairIn(
 }
 
 function keyIn(name: string, content: Content): string {
-  if (/BEGIN ENCRYPTED|4,ENCRYPTED/.test(decode(content))) {
+  if (/BEGIN ENCRYPTED|4,ENCRYPTED/.test(decode(content) ?? '')) {
     throw new CertificateError(
       `the key in ${name} is encrypted: remove the passphrase with openssl pkey -in FILE -out NEW.key`,
     );
@@ -112,7 +113,7 @@ function keyIn(name: string, content: Content): string {
 
 /** Accepts any white space, and `\n` as variables and JSON have it. A block that is commented out does not count. */
 function blocksIn(content: Content, kind: 'CERTIFICATE' | 'PRIVATE KEY'): string[] {
-  const text = decode(content)
+  const text = (decode(content) ?? '')
     .replace(/^[ \t]*#.*/gm, '')
     .replace(/\\[rn]/g, '\n')
     .replace(/\s+/g, ' ');
@@ -124,16 +125,18 @@ function formatBlock(label: string, base64: string): string {
   return `-----BEGIN ${label}-----\n${base64.replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
 }
 
-/** PEM is ASCII, so UTF-16 of either byte order only adds zero bytes and a byte order mark, which is not valid UTF-8. */
-function decode(content: Content): string {
-  const text = typeof content === 'string' ? content : Buffer.from(content).toString('utf8');
-  return text.replaceAll('\0', '').replace(/[\ufeff\ufffd]/g, '');
+/** Null if the content is not text. Joined files have a byte order mark at the start of each part. */
+function decode(content: Content): string | null {
+  return decodeFileText(Buffer.from(content))?.replaceAll('\ufeff', '') ?? null;
 }
 
 function remedy(command: 'x509' | 'pkey', content: Content): string {
-  const text = decode(content);
-  if (text.charCodeAt(0) === derSequence) {
+  if (Buffer.from(content)[0] === derSequence) {
     return `convert DER with openssl ${command} -inform DER -in FILE -out NEW.pem, or PKCS #12 with openssl pkcs12 -nodes -in FILE -out NEW.pem`;
+  }
+  const text = decode(content);
+  if (text === null) {
+    return `it ${encodingFault}`;
   }
   if (text.includes('BEGIN PKCS7')) {
     return 'convert PKCS #7 with openssl pkcs7 -print_certs -in FILE -out NEW.pem';

@@ -1,5 +1,6 @@
 import { createReadStream, fstatSync, statSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
+import { fileDecoder } from '../../../src/files/file-text.js';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { inLine } from './output/escape.js';
@@ -66,18 +67,19 @@ export function decodeText(bytes: Uint8Array, name: string): string {
  * @returns A function to call with each chunk, and once without one at the end.
  */
 export function textDecoder(
-  [first, second]: Uint8Array,
+  start: Uint8Array,
   name: string,
   remedy = 'Save it as UTF-8.',
 ): (chunk?: Uint8Array) => string {
-  const encoding =
-    first === 0xff && second === 0xfe ? 'utf-16le' : first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
-  const decoder = new TextDecoder(encoding, { fatal: true });
+  const decoder = fileDecoder(start);
   return (chunk) => {
     try {
       return decoder.decode(chunk, { stream: chunk !== undefined });
     } catch {
-      throw new CommandFailure(`${name} is not valid ${encoding.toUpperCase()} text. ${remedy}`, exitCodes.wrongUse);
+      throw new CommandFailure(
+        `${name} is not valid ${decoder.encoding.toUpperCase()} text. ${remedy}`,
+        exitCodes.wrongUse,
+      );
     }
   };
 }

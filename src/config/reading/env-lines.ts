@@ -1,5 +1,5 @@
 import { getDefaultParser } from '@nestjs/config';
-import { decodeFileText } from '../../lib/file-text.js';
+import { decodeFileText, encodingFault } from '../../files/file-text.js';
 import { SettingsError } from '../values/messages.js';
 
 /** One `NAME=value` of a file. */
@@ -46,8 +46,8 @@ export function parseEnvLines(bytes: Buffer, file: string): Assignment[] {
 
 function decode(bytes: Buffer, file: string): string {
   const text = decodeFileText(bytes);
-  if (text.includes('\0')) {
-    throw new SettingsError(`${file} is not text, or mixes encodings: save it as UTF-8`);
+  if (text === null) {
+    throw new SettingsError(`${file} ${encodingFault}`);
   }
   return text.replace(/\r\n?/g, '\n');
 }
@@ -64,9 +64,7 @@ function faultOfBare(name: string, rest: string): string | null {
     return 'an unclosed quote, or text after the closing one: put the whole value in one pair of quotes';
   }
   // A shell and Docker keep it, dotenv cuts the value there.
-  return value.includes('#')
-    ? 'an ambiguous #: put the value in single quotes, or a space before the comment'
-    : faultOfEncoding(value);
+  return value.includes('#') ? 'an ambiguous #: put the value in single quotes, or a space before the comment' : null;
 }
 
 function faultOfQuoted(name: string, value: string): string | null {
@@ -80,9 +78,5 @@ function faultOfQuoted(name: string, value: string): string | null {
   // A shell and dotenv disagree on each of these.
   return /^".*\\[nr"\\$`]./.test(value)
     ? 'an ambiguous backslash: put the value in single quotes, without escapes'
-    : faultOfEncoding(value);
-}
-
-function faultOfEncoding(value: string): string | null {
-  return value.includes('\ufffd') ? 'a character in another encoding: save the file as UTF-8' : null;
+    : null;
 }

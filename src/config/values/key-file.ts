@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { decodeFileText } from '../../lib/file-text.js';
+import { decodeFileText, encodingFault } from '../../files/file-text.js';
 import { parsePath } from './path-value.js';
 
 /** The lines that count, in lower case, or why the file is refused. A fault never quotes the file. */
@@ -19,9 +19,11 @@ export function readKeyFile(text: string): KeyFile {
 }
 
 export function keysIn(bytes: Uint8Array): KeyFile {
-  const lines = decodeFileText(bytes)
-    .split(/\r\n?|\n/)
-    .map((line) => line.replace(/#.*/s, '').trim().toLowerCase());
+  const text = decodeFileText(bytes);
+  if (text === null) {
+    return { fault: `it ${encodingFault}, with 64 hexadecimal digits for each key, ${newKey}` };
+  }
+  const lines = text.split(/\r\n?|\n/).map((line) => line.replace(/#.*/s, '').trim().toLowerCase());
   const wrong = lines.findIndex((line) => !/^(?:[\da-f]{64}|none|)$/.test(line));
   if (wrong !== -1) {
     return { fault: `line ${wrong + 1} is no key: write 64 hexadecimal digits there and nothing else, ${newKey}` };

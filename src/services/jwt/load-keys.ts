@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { ProviderMetadata } from '../../api/tokens.js';
 import { isTrustworthy } from '../../config/values/jwt-issuers.js';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { decodeFileText, encodingFault } from '../../files/file-text.js';
 import { readMountedFile } from '../../files/mounted-files.js';
-import { decodeFileText } from '../../lib/file-text.js';
 import { requestJson } from '../../process/request-json.js';
 import { readServiceAccount } from '../../process/service-account.js';
 import { checkedKeySet } from './key-set.js';
@@ -68,5 +68,9 @@ export function baseOf(issuerUrl: string): string {
 }
 
 async function readText(file: string): Promise<string> {
-  return decodeFileText(await readMountedFile(file));
+  const text = decodeFileText(await readMountedFile(file));
+  if (text === null) {
+    throw new Error(`${file} ${encodingFault}`);
+  }
+  return text;
 }

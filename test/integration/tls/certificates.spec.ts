@@ -53,6 +53,8 @@ describe('files as they come', () => {
     ['escaped newlines', (text) => JSON.stringify(text)],
     ['a block that is commented out', (text) => text.replace(/^(?=.)/gm, '# ') + text],
     ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+    ['big-endian UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+    ['the marks of joined files', (text) => `\ufeff# old\n\ufeff# ${text.replaceAll('\n', ' ')}\n\ufeff${text}`],
   ])('are read with %s', async (_what, change) => {
     const found = await read({ cert: change(pair.cert), key: change(pair.key), ca: change(authority.cert) });
     expect(certificateWarnings(files, found, 'host-01')).toEqual([]);
@@ -76,6 +78,12 @@ describe('files as they come', () => {
     ['a key in DER form', () => ({ key: rsa.export({ type: 'pkcs8', format: 'der' }) }), /tls\.key .*pkey -inform DER/],
     ['a certificate in DER form', () => ({ cert: der(pair.cert) }), /tls\.crt .*x509 -inform DER/],
     ['an authority in DER form', () => ({ ca: der(authority.cert) }), /ca\.crt .*x509 -inform DER/],
+    ['UTF-16 without a mark', () => ({ ca: Buffer.from(authority.cert, 'utf16le') }), /ca\.crt .*save it as UTF-8/],
+    [
+      'a comment in Latin-1',
+      () => ({ key: Buffer.from(`# clé\n${pair.key}`, 'latin1') }),
+      /tls\.key .*save it as UTF-8/,
+    ],
     ['an empty file', () => ({ ca: '' }), /ca\.crt is empty/],
     [
       'a damaged second authority',

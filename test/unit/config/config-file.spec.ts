@@ -44,16 +44,23 @@ describe('a configuration file', () => {
     ['no final newline', clean.trim()],
     ['UTF-16LE', Buffer.from(`\ufeff${clean}`, 'utf16le')],
     ['UTF-16BE', Buffer.from(`\ufeff${clean}`, 'utf16le').swap16()],
-    ['UTF-16 without a BOM', Buffer.from(clean, 'utf16le')],
     ['double quotes', clean.replace(/=(.*)/g, '="$1" # a "comment"')],
     ['single quotes', clean.replace(/=(.*)/g, "='$1' # it's one")],
     ['export and spaces', clean.replace(/(.*)=(.*)/g, '\texport  $1 = $2 \n')],
     ['comments', `# RAFTDB_ID="two\n${clean.replaceAll('\n', ' # was RAFTDB_ID=two\n')}`],
-    ['a comment in Latin-1', Buffer.concat([Buffer.from('# café\n', 'latin1'), Buffer.from(clean)])],
     ['every line twice', clean + clean],
     ['variables of others', `KEY="a\nb"\nCOLOR=#fff\n__proto__=1\nRAFTDB_ENDPOINTS=a:1\n${clean}`],
   ])('is read with %s', async (_, content) => {
     expect(await read(content)).toMatchObject({ settings: { id: 'one', dataDir: '/données/my data', tickMs: 5 } });
+  });
+
+  it.each([
+    ['UTF-16 without a BOM', Buffer.from('RAFTDB_ID=one\n', 'utf16le')],
+    ['a comment in Latin-1', Buffer.concat([Buffer.from('# café\n', 'latin1'), Buffer.from(clean)])],
+  ])('is refused with %s, with the cause and the remedy', async (_, content) => {
+    expect(await messages(read(content))).toMatch(
+      /^2 raftd: FILE is not text in UTF-8.*byte order mark: save it as UTF-8/,
+    );
   });
 
   it('yields to the environment, which yields to flags', async () => {
@@ -109,7 +116,7 @@ describe('a configuration file', () => {
     ['RAFTDB_POSTGRES_PASSWORD=hunter2#1', /FILE:3 has an ambiguous #/],
     ['RAFTDB_POSTGRES_PASSWORD="hunter2\\$"', /FILE:3 has an ambiguous backslash/],
     ['RAFTDB_POSTGRES_PASSWORD="hunter2', /FILE:3 has an unclosed quote/],
-    ['RAFTDB_POSTGRES_PASSWORD=hunter2é', /FILE:3 has a character in another encoding/],
+    ['RAFTDB_POSTGRES_PASSWORD=hunter2é', /FILE is not text in UTF-8/],
     ['RAFTDB_ID="a\nRAFTDB_POSTGRES_PASSWORD=hunter2"', /FILE:3 has an unclosed quote/],
     ['OTHER="a\nRAFTDB_POSTGRES_PASSWORD=hunter2"', /FILE:3 has an unclosed quote/],
     ['RAFTDB_ID=a RAFTDB_POSTGRES_PASSWORD=hunter2', /FILE:3 has another variable/],

@@ -20,7 +20,6 @@ it.each([
   ['UTF-16', Buffer.from(`\ufeff${a}\r\n${b}\r\n`, 'utf16le')],
   ['capitals', `${a}\n${b}\n`.toUpperCase()],
   ['comments, blank lines and spaces', `# since March\n\n  ${a} # new\n\t${b}\u00a0\n`],
-  ['a comment in Latin-1', Buffer.from(`# Schl\u00fcssel\n${a}\n${b}\n`, 'latin1')],
 ])('a key file with %s gives the same keys', (_what, content) => {
   expect(withFile(content)).toEqual(withFile(`${a}\n${b}\n`));
   expect(JSON.stringify(withFile(content))).toContain(`${a}\\n${b}`);
@@ -31,13 +30,15 @@ it.each([
   ['two keys on a line', `${a} ${b}\n`, 'line 1 is no key'],
   ['quotes', `"${a}"\n`, 'line 1 is no key'],
   ['base64', `${Buffer.from(b, 'hex').toString('base64')}\n`, 'line 1 is no key'],
-  ['raw bytes', Buffer.from(a, 'hex'), 'line 1 is no key'],
+  ['raw bytes', Buffer.from(a, 'hex'), 'is not text'],
+  ['a comment in Latin-1', Buffer.from(`# Schl\u00fcssel\n${a}\n${b}\n`, 'latin1'), 'save it as UTF-8'],
+  ['UTF-16 without a byte order mark', Buffer.from(a, 'utf16le'), 'save it as UTF-8'],
   ['nothing', '', 'on line 1'],
   ['only a comment', `# ${a}\n`, 'on line 1'],
-])('a key file with %s is refused with the line and the remedy, and without its text', (_what, content, line) => {
+])('a key file with %s is refused with the cause and the remedy, and without its text', (_what, content, cause) => {
   const result = withFile(content);
 
-  expect(result).toEqual({ refusal: expect.stringMatching(new RegExp(`${line}.*openssl rand -hex 32`)) });
+  expect(result).toEqual({ refusal: expect.stringMatching(new RegExp(`${cause}.*openssl rand -hex 32`)) });
   expect(JSON.stringify(result)).not.toMatch(/456789ab|fefefe|v7\+/);
 });
 

@@ -1,5 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { isBareRootSecret } from '../../../../src/api/tokens.js';
+import { decodeFileText, encodingFault } from '../../../../src/files/file-text.js';
 import { readMountedFile } from '../../../../src/files/mounted-files.js';
 import { NodeTransport } from './node-transport.js';
 import type { ScopedTransport, TlsOptions } from './transport.js';
@@ -28,7 +29,10 @@ export function tokenFileReader(path: string): () => Promise<string> {
     }).finally(() => {
       hang = null;
     });
-    const token = bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8').trim();
+    const token = decodeFileText(bytes)?.trim();
+    if (token === undefined) {
+      throw new Error(`${path} ${encodingFault}`);
+    }
     return isBareRootSecret(token) ? `root.${token}` : token;
   };
 }

@@ -92,7 +92,10 @@ it('is healthy only while its token is accepted', async () => {
 });
 
 it('reads CAs that were joined without a newline and saved as UTF-16', async () => {
-  const client = new RaftdbClient({ endpoints: node.url, tls: { ca: Buffer.from(ca.trim() + ca, 'utf16le') } });
+  const client = new RaftdbClient({
+    endpoints: node.url,
+    tls: { ca: Buffer.from(`\ufeff${ca.trim()}\ufeff${ca}`, 'utf16le') },
+  });
   await expect(client.ready()).resolves.toBeUndefined();
   await client.close();
 });

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { TokenBucket } from 'limiter';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
 import { identityName } from '../../../../src/services/jwt/identity.js';
@@ -222,14 +223,20 @@ test('keys can come from a file, and an email address counts once it is verified
   expect(issuer.requests).toEqual([]);
 });
 
-test.each([
-  ['big-endian UTF-16', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ['UTF-16 without a byte-order mark', (text: string) => Buffer.from(text, 'utf16le')],
-])('a file of keys may be in %s', async (_name, encode) => {
+test('a file of keys may be in big-endian UTF-16', async () => {
   const keysFile = join(folder, 'keys.json');
-  writeFileSync(keysFile, encode(JSON.stringify({ keys: [issuer.key.jwk] })));
+  writeFileSync(keysFile, Buffer.from(`\ufeff${JSON.stringify({ keys: [issuer.key.jwk] })}`, 'utf16le').swap16());
   await start({ keysFile });
   expect(await statusOf(issuer.jwt())).toBe(200);
+});
+
+test('a file of keys in UTF-16 without a byte order mark is logged with its path and the cause', async () => {
+  const warn = jest.spyOn(Logger.prototype, 'warn').mockReturnValue();
+  const keysFile = join(folder, 'keys.json');
+  writeFileSync(keysFile, JSON.stringify({ keys: [issuer.key.jwk] }), 'utf16le');
+  await start({ keysFile });
+  expect(await statusOf(issuer.jwt())).toBe(503);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining(`${keysFile} is not text in UTF-8`));
 });
 
 test('a binding survives a snapshot, has no secret, and needs a configured issuer', async () => {
