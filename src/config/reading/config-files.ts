@@ -1,10 +1,10 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { ConfigModule } from '@nestjs/config';
+import { closestMatch } from 'leven';
 import { configOption, settingTable } from '../table/settings.js';
 import type { SettingName } from '../table/settings.js';
 import { SettingsError, quote } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
-import { nearest } from '../values/nearest.js';
 import { literalPath } from '../values/path-value.js';
 import { MIB } from '../values/setting-row.js';
 import { parseEnvLines } from './env-lines.js';
@@ -98,9 +98,9 @@ function notesOfUnread(assignments: readonly Assignment[]): SettingsNote[] {
   const known = settingTable.map(({ env }) => env);
   return assignments.map(({ name, place }) => {
     const upper = name.toUpperCase().replace(/^-+/, '').replace(/[.-]/g, '_');
-    const meant = known.find((env) => env === `RAFTDB_${upper}`) ?? nearest(upper, known);
-    const shown = meant !== null || /^[A-Z_]+$/.test(name) ? name : 'the variable';
-    const advice = meant === null ? '' : `; did you mean ${meant}?`;
+    const meant = known.find((env) => env === `RAFTDB_${upper}`) ?? closestMatch(upper, known, { maxDistance: 2 });
+    const shown = meant !== undefined || /^[A-Z_]+$/.test(name) ? name : 'the variable';
+    const advice = meant === undefined ? '' : `; did you mean ${meant}?`;
     return { level: 'warn', text: `${shown} in ${place} is not read: only RAFTDB_* and OTEL_* are${advice}` };
   });
 }

@@ -1,6 +1,6 @@
+import { closestMatch } from 'leven';
 import { configOption, settingTable } from '../table/settings.js';
 import type { Setting } from '../table/settings.js';
-import { nearest } from '../values/nearest.js';
 
 /**
  * Option names that other programs use, each with the advice to print. A setting's name in braces is replaced by its
@@ -78,11 +78,9 @@ export function adviceForName(name: string, kind: 'flag' | 'env'): string {
   if (advice !== undefined) {
     return settingTable.reduce((text, setting) => text.replaceAll(`{${setting.name}}`, nameOf(setting)), `; ${advice}`);
   }
-  const close = nearest(
-    name,
-    [...settingTable, configOption].flatMap((setting) => setting[kind] ?? []),
-  );
-  return close === null ? '' : `; did you mean ${close}?`;
+  const names = [...settingTable, configOption].flatMap((setting) => setting[kind] ?? []);
+  const close = closestMatch(name, names, { maxDistance: 2 });
+  return close === undefined ? '' : `; did you mean ${close}?`;
 }
 
 /** Normalizes a name, so that `electionTimeoutMs`, `election_timeout_ms` and `Election-Timeout-Ms` compare equal. */

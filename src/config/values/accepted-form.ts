@@ -1,5 +1,5 @@
+import { closestMatch } from 'leven';
 import { parseAddress } from '../../lib/address.js';
-import { nearest } from './nearest.js';
 import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS } from './setting-row.js';
 import type { IntegerRow, ListForm, SettingRow } from './setting-row.js';
 import { cleanOrigins } from './origins.js';
@@ -43,7 +43,7 @@ function otherForms(row: SettingRow, text: string): readonly string[] {
     case 'flag':
       return [keyOf(truths, word)];
     case 'choice':
-      return [word, keyOf(otherChoices, word), nearest(word, row.choices) ?? ''];
+      return [word, keyOf(otherChoices, word), closestMatch(word, row.choices, { maxDistance: 2 }) ?? ''];
     case 'address':
       return withPort(withoutScheme(text), row.default);
     case 'list':

@@ -1,4 +1,4 @@
-import { nearest } from './nearest.js';
+import { closestMatch } from 'leven';
 
 /** An issuer whose JWTs are credentials. */
 export interface IssuerSettings {
@@ -64,7 +64,8 @@ export function isTrustworthy(url: string): boolean {
 function faultOfFields(issuer: Readonly<Record<string, unknown>>): string | null {
   for (const [field, value] of Object.entries(issuer)) {
     if (!fields.includes(field)) {
-      return `has the unknown field ${JSON.stringify(field)}; use ${nearest(field, fields) ?? fields.join(', ')}`;
+      const meant = closestMatch(field, fields, { maxDistance: 2 });
+      return `has the unknown field ${JSON.stringify(field)}; use ${meant ?? fields.join(', ')}`;
     }
     if (typeof value !== 'string' || value === '') {
       return `needs a string for ${field}`;

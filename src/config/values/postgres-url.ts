@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { closestMatch } from 'leven';
 import { quote, quoteUnlessPlain } from './messages.js';
 import type { SettingsNote } from './messages.js';
-import { nearest } from './nearest.js';
 import { pasteErrorIn } from './paste-errors.js';
 
 /** The URL parameters that the driver reads (`pg-connection-string`, and `ConnectionParameters` of `pg`). */
@@ -180,11 +180,12 @@ function faultOfName(name: string): string | null {
   }
   const all = [...driverParameters, ...ignored];
   const plain = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
-  const meant = all.find((each) => plain(each) === plain(name)) ?? nearest(name.toLowerCase(), all);
+  const meant =
+    all.find((each) => plain(each) === plain(name)) ?? closestMatch(name.toLowerCase(), all, { maxDistance: 2 });
   if (['dbname', 'database', 'db'].includes(name.toLowerCase())) {
     return `its parameter ${name} is not read: write the database after the host, postgres://host/database`;
   }
-  const advice = meant === null ? 'leave it out' : `write ${meant}`;
+  const advice = meant === undefined ? 'leave it out' : `write ${meant}`;
   return `the driver does not know its parameter ${quoteUnlessPlain(name)}: ${advice}`;
 }
 
