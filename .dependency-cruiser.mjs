@@ -182,18 +182,18 @@ export default {
       name: 'pure',
       severity: 'error',
       comment:
-        'lib/, raft/ and state-machine/ import no package and no node module; lib/ has functions of bytes from buffer.',
+        'lib/, raft/ and state-machine/ import no package and no node module; lib/ has functions of bytes from buffer and pretty-bytes.',
       from: { path: '^src/(lib|raft|state-machine)/', pathNot: '\\.spec\\.ts$' },
       to: {
         dependencyTypes: ['npm', 'npm-dev', 'npm-peer', 'npm-optional', 'core'],
-        pathNot: 'node_modules/sorted-btree/|^(node:)?buffer$',
+        pathNot: 'node_modules/(sorted-btree|pretty-bytes)/|^(node:)?buffer$',
       },
     },
     {
       name: 'buffer-in-lib',
       severity: 'error',
       from: { path: '^src/(raft|state-machine)/', pathNot: '\\.spec\\.ts$' },
-      to: { path: '^(node:)?buffer$' },
+      to: { path: '^(node:)?buffer$|node_modules/pretty-bytes/' },
     },
     {
       name: 'sorted-btree-in-state-machine',

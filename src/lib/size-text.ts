@@ -1,7 +1,6 @@
-const units = ['KiB', 'MiB', 'GiB'];
+import prettyBytes from 'pretty-bytes';
 
-/** A number of bytes for messages, such as `1.5 MiB`. */
+/** A number of bytes for messages, such as `1.5 MiB`, rounded down. It must be finite. */
 export function sizeText(bytes: number): string {
-  const power = units.findLastIndex((_, place) => bytes >= 1024 ** (place + 1)) + 1;
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power - 1] ?? 'bytes'}`;
+  return prettyBytes(bytes, { binary: true, maximumFractionDigits: 1 });
 }

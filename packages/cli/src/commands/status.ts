@@ -7,6 +7,7 @@ import type {
   Recovery,
   Warning,
 } from '../../../../src/api/cluster.js';
+import { sizeText } from '../../../../src/lib/size-text.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { clusterWarnings, warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
@@ -142,7 +143,7 @@ function quotaLines({ quota }: Cluster): readonly string[] {
   const { usedBytes, limitBytes, limitedBy } = quota;
   const percent = Math.floor((100 * usedBytes) / limitBytes);
   const origin = limitedBy === null ? '' : `, limit set by ${limitedBy}`;
-  return [`quota ${mebibytes(usedBytes)} of ${mebibytes(limitBytes)} used (${percent}%)${origin}`];
+  return [`quota ${sizeText(usedBytes)} of ${sizeText(limitBytes)} used (${percent}%)${origin}`];
 }
 
 /** One line for each key, with the members that use it. */
@@ -163,7 +164,9 @@ function bootstrapText({ nodeId, expect, sees }: BootstrapReport): string {
 
 async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> {
   const { version, uptimeSeconds, memory, log, storage, events } = status;
-  const sizes = [memory.rssBytes, log.bytes, storage.usedBytes, storage.freeBytes].map(mebibytes);
+  const sizes = [memory.rssBytes, log.bytes, storage.usedBytes, storage.freeBytes].map((bytes) =>
+    bytes === null ? '-' : sizeText(bytes),
+  );
   const role = node.phase === 'running' ? raft.role : node.phase;
   return [
     await tableOf(
@@ -178,8 +181,4 @@ async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> 
   ]
     .filter((line) => line !== null)
     .join('\n');
-}
-
-function mebibytes(bytes: number | null): string {
-  return bytes === null ? '-' : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }

@@ -186,7 +186,7 @@ it('lists keys, changes and leases beyond the first page', async () => {
 });
 
 it('status shows the quota', async () => {
-  expect((await raftctl(['status'])).out).toMatch(/^quota [\d.]+ MiB of [\d.]+ MiB used \(\d+%\)/m);
+  expect((await raftctl(['status'])).out).toMatch(/^quota [\d.]+ (?:[KM]i)?B of [\d.]+ [MG]iB used \(\d+%\)/m);
 });
 
 const acquire = (name: string, value = '1'): Promise<Response> =>

@@ -1,3 +1,5 @@
+import prettyBytes from 'pretty-bytes';
+
 const exact = new Intl.NumberFormat('en');
 const rounded = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
@@ -19,10 +21,7 @@ export function formatRate(perSecond: number): string {
 }
 
 export function formatBytes(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  const amount = bytes / 1024 ** power;
-  return `${amount < 1000 ? rounded.format(amount) : exact.format(Math.floor(amount))} ${units[power] ?? ''}`;
+  return prettyBytes(bytes, { binary: true, maximumFractionDigits: 1, locale: 'en' });
 }
 
 export function formatLatency(ms: number): string {
