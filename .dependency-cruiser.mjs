@@ -255,11 +255,12 @@ export default {
     {
       name: 'client-stands-alone',
       severity: 'error',
-      comment: 'The client knows the responses of the server, and bundles no package but its cron parser.',
+      comment:
+        'The client knows the responses of the server, and bundles only its cron parser and its codecs of bytes.',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
         pathNot:
-          '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|json/|url)|^src/tls/pem|node_modules/croner/',
+          '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|json/)|^src/tls/pem|node_modules/(croner|@exodus/bytes)/',
         dependencyTypesNot: ['core'],
       },
     },

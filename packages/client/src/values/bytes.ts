@@ -1,28 +1,16 @@
-/** Engines limit the number of arguments of one call. */
-const charCodesPerCall = 8192;
+// The console supports browsers from before `Uint8Array.fromBase64`.
+import { toBase64 as encodeBase64 } from '@exodus/bytes/base64.js';
+
+export { fromBase64 } from '@exodus/bytes/base64.js';
 
 /** Whether a value is a `Uint8Array` or a `Buffer`, also of another realm, where `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === 'Uint8Array';
 }
 
-/** Works without `Buffer`, which browsers lack. */
+/** Accepts whatever {@link isBytes} does. The library by itself refuses an array of another realm. */
 export function toBase64(bytes: Uint8Array): string {
-  let binary = '';
-  for (let start = 0; start < bytes.length; start += charCodesPerCall) {
-    binary += Reflect.apply(String.fromCharCode, null, bytes.subarray(start, start + charCodesPerCall)) as string;
-  }
-  return btoa(binary);
-}
-
-/** @throws For a string that is not base64. */
-export function fromBase64(base64: string): Uint8Array<ArrayBuffer> {
-  const binary = atob(base64);
-  const bytes = new Uint8Array(binary.length);
-  for (let index = 0; index < binary.length; index += 1) {
-    bytes[index] = binary.charCodeAt(index);
-  }
-  return bytes;
+  return encodeBase64(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
 }
 
 /** The string that bytes encode in UTF-8, including a BOM; null if they are not valid UTF-8. */
@@ -34,7 +22,7 @@ export function decodeUtf8(bytes: Uint8Array): string | null {
   }
 }
 
-/** The size of a string in UTF-8. */
+/** The size of a string in UTF-8. `Buffer`, which browsers lack, counts it up to 50 times faster. */
 export function utf8Length(text: string): number {
   if (typeof Buffer === 'function') {
     return Buffer.byteLength(text);
