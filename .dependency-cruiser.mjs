@@ -296,7 +296,10 @@ export default {
       name: 'console-uses-the-public-client',
       severity: 'error',
       from: { path: '^packages/console/src/' },
-      to: { path: '^src/|^packages/(cli|client)/src/', pathNot: '^src/api/(concealed|json-pointer|rollback|tokens)' },
+      to: {
+        path: '^src/|^packages/(cli|client)/src/',
+        pathNot: '^src/api/(concealed|json-pointer|rollback|tokens)|^packages/client/src/values/bytes',
+      },
     },
     { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },
     {

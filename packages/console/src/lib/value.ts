@@ -29,15 +29,6 @@ export function fileOf(value: Value): Uint8Array {
   return typeof value === 'string' ? new TextEncoder().encode(stringIn(value) ?? value) : value;
 }
 
-/** A file's text with its BOM; undefined unless it is valid UTF-8. */
-export function textOfFile(file: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(file);
-  } catch {
-    return undefined;
-  }
-}
-
 export function isSameValue(one: Value, other: Value): boolean {
   return typeof one === 'string' || typeof other === 'string' ? one === other : firstDifference(one, other) === -1;
 }

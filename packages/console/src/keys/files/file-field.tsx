@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { asError } from '../../lib/errors.js';
+import { decodeUtf8 } from '../../../../client/src/values/bytes.js';
 import { formatBytes } from '../../lib/format.js';
 import { isJson } from '../../lib/json-text.js';
-import { textOfFile } from '../../lib/value.js';
 import { Select } from '../../ui/fields.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import type { Write } from '../stored-key.js';
@@ -90,7 +90,7 @@ async function readFile(file: File, prefersJson: boolean): Promise<Choice> {
     throw new Error(`The file is too large for a value: ${formatBytes(file.size)}. Split it over several keys.`);
   }
   const bytes = new Uint8Array(await file.arrayBuffer());
-  const text = textOfFile(bytes);
+  const text = decodeUtf8(bytes) ?? undefined;
   const canBeJson = text !== undefined && isJson(withoutByteOrderMark(text));
   return { name: file.name, bytes, text, canBeJson, type: canBeJson && prefersJson ? 'json' : 'exact' };
 }
