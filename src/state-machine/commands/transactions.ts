@@ -129,7 +129,18 @@ export function leasedPutsOf(operations: readonly Operation[]): { readonly lease
   );
 }
 
+/** Whether an operation can add data. {@link operationsOf} lists the contents of a `txn` after it. */
+const addsData: Readonly<Record<Operation['op'], boolean>> = {
+  put: true,
+  increment: true,
+  delete: false,
+  deletePrefix: false,
+  get: false,
+  list: false,
+  txn: false,
+};
+
 /** Whether any branch writes a key. */
 export function mayPut(transaction: Transaction): boolean {
-  return operationsOf(transaction).some(({ op }) => op === 'put' || op === 'increment');
+  return operationsOf(transaction).some(({ op }) => addsData[op]);
 }
