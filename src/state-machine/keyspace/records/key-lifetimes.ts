@@ -62,6 +62,13 @@ export class KeyLifetimes {
     return this.byLease.get(lease)?.size ?? 0;
   }
 
+  /** Removes the stale entries of a lease. */
+  prune(lease: LeaseId): void {
+    for (const slot of (this.byLease.get(lease) ?? none).keys()) {
+      this.deleteIfStale(slot, lease);
+    }
+  }
+
   /** Whether a lease stays within {@link keysPerLeaseMax} with these distinct forms added. */
   hasCapacityFor(lease: LeaseId, added: readonly string[]): boolean {
     if (added.length > keysPerLeaseMax) {
