@@ -10,11 +10,19 @@ import type { KeyValueStore } from '../state-machine/index.js';
  * Below level 5, a lock that is freed by the grant of another one is passed on by the next command, at the revision that follows the one
  * before that command. That would undo the bump, so a command without an effect of its own precedes it for each link of such a chain.
  *
- * @param store - Holds the snapshot of `durable`. The log is applied to it, because only that shows the length of the chain.
+ * @param store - Holds the snapshot of `durable`. It is used as scratch space, so reset it afterwards.
  */
 export function recoveryCommands(store: KeyValueStore, durable: DurableState, revisionBump: number): Uint8Array[] {
   const log = new RaftLog(durable.snapshot, durable.entries);
-  let timeMs = durable.snapshot?.lastIncludedTimeMs ?? 0;
+  const timeMs = replay(store, log, durable.snapshot?.lastIncludedTimeMs ?? 0);
+  // The new configuration comes first.
+  const links = countChainedGrants(store, { firstIndex: log.lastIndex + 2, timeMs });
+  return [...Array.from({ length: links }, () => levelCommand(0)), levelCommand(revisionBump)];
+}
+
+/** Applies the commands after the snapshot. @returns The time of the log at its end. */
+function replay(store: KeyValueStore, log: RaftLog, snapshotTimeMs: number): number {
+  let timeMs = snapshotTimeMs;
   for (let index = log.snapshotIndex + 1; index <= log.lastIndex; index += 1) {
     const entry = log.entry(index);
     timeMs = entry?.timeMs ?? timeMs;
@@ -22,19 +30,30 @@ export function recoveryCommands(store: KeyValueStore, durable: DurableState, re
       store.apply(entry);
     }
   }
-  const commands: Uint8Array[] = [];
-  // The new configuration comes first.
-  for (let index = log.lastIndex + 2; ; index += 1) {
-    const [revision, data] = [store.revision(), levelCommand(0)];
-    store.apply({ index, timeMs, data });
-    if (store.revision() === revision) {
-      return [...commands, levelCommand(revisionBump)];
-    }
-    commands.push(data);
-  }
+  return timeMs;
 }
 
-/** A higher level stays. Raising it further would lock out members of version 0.2.0 in the middle of an upgrade. */
+/**
+ * How many commands without an effect of their own still move the revision, by passing on a lock. Each of them removes a waiter, so the
+ * count is finite. They are applied to `store`, because only a grant shows whether it frees another lock.
+ */
+function countChainedGrants(
+  store: KeyValueStore,
+  { firstIndex, timeMs }: { readonly firstIndex: number; readonly timeMs: number },
+): number {
+  const grantsLock = (index: number): boolean => {
+    const revision = store.revision();
+    store.apply({ index, timeMs, data: levelCommand(0) });
+    return store.revision() !== revision;
+  };
+  let count = 0;
+  while (grantsLock(firstIndex + count)) {
+    count += 1;
+  }
+  return count;
+}
+
+/** A higher level stays. Raising it further is left to the recovered cluster, which knows what its members can read. */
 function levelCommand(revisionBump: number): Uint8Array {
   return encodeCommand({ idempotency: null, command: { kind: 'level', level: authLevel, revisionBump } });
 }
