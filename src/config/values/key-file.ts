@@ -18,7 +18,7 @@ export function readKeyFile(text: string): KeyFile {
   }
 }
 
-export function keysIn(bytes: Uint8Array): KeyFile {
+function keysIn(bytes: Uint8Array): KeyFile {
   const text = decodeFileText(bytes);
   if (text === null) {
     return { fault: `it ${encodingFault}, with 64 hexadecimal digits for each key, ${newKey}` };

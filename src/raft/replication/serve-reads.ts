@@ -92,7 +92,7 @@ export function forwardReads(state: RaftState): void {
  * Whether a majority answered a heartbeat that was sent less than one election timeout ago. No other leader had been
  * elected when it was sent, which bounds the lag of a read. It is no lease: there may be another leader by now (ADR 38).
  */
-export function hasRecentQuorumContact(state: RaftState): boolean {
+function hasRecentQuorumContact(state: RaftState): boolean {
   const contactTick = majorityValue(state.configuration.voterIds, (id) =>
     id === state.config.nodeId ? state.now : (state.progress.get(id)?.contactTick ?? -1),
   );

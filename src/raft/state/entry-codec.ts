@@ -8,7 +8,7 @@ export const entryFormatVersion = 1;
 const kinds: readonly EntryKind[] = ['command', 'configuration', 'noop'];
 
 /** Encoded bytes of an entry, excluding its data and origin: kind, term, time, sequence and two length prefixes. */
-export const entryOverheadBytes = 1 + 8 + 8 + 8 + 4 + 4;
+const entryOverheadBytes = 1 + 8 + 8 + 8 + 4 + 4;
 
 /** Size of the header: version, count, first index. */
 const headBytes = 1 + 4 + 8;

@@ -10,7 +10,7 @@ export const tokenTextLengthMax = 128;
 /** Longest idempotency key, in characters. */
 export const idempotencyKeyLengthMax = 255;
 /** Longest fingerprint, in characters. */
-export const fingerprintLengthMax = 128;
+const fingerprintLengthMax = 128;
 
 /** Whether `text` may be an idempotency key: 1 to {@link idempotencyKeyLengthMax} visible ASCII characters. */
 export function isIdempotencyKey(text: string): boolean {

@@ -109,7 +109,7 @@ function placeText({ snapshotId, chunk }: ChunkPlace): string {
 }
 
 /** CRC-32 of a chunk's stored data, the id of its snapshot and its number. */
-export function chunkChecksum(place: ChunkPlace, data: Uint8Array): number {
+function chunkChecksum(place: ChunkPlace, data: Uint8Array): number {
   return crc32(data, crc32(new ByteWriter(16).u53(place.snapshotId).u53(place.chunk).finish()));
 }
 

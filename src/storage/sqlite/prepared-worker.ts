@@ -14,7 +14,7 @@ const youngGenerationMib = 3;
 let prepared: PreparedWorker | null = null;
 
 /** Starts the worker thread, which loads its modules and touches no data before the request to open them. */
-export function startWorker(settings: WorkerSettings): Worker {
+function startWorker(settings: WorkerSettings): Worker {
   const resourceLimits = { maxYoungGenerationSizeMb: youngGenerationMib };
   return startThread('worker-host.js', import.meta.url, {
     workerData: settings,

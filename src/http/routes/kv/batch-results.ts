@@ -11,7 +11,7 @@ import { conditionFailure } from './conditions.js';
 import { keyNotFoundText } from './key-responses.js';
 
 /** Most bytes of values that the reads of a batch return. The first one is returned even if it is larger. */
-export const batchReadBytesMax = 1024 * 1024;
+const batchReadBytesMax = 1024 * 1024;
 
 const tooLarge = new Problem(
   'RESULT_TOO_LARGE',

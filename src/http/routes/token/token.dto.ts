@@ -14,7 +14,7 @@ const visibleName = z
   });
 
 /** One rule of a token. */
-export const ruleSchema = z
+const ruleSchema = z
   .union(
     [
       z.strictObject({ access: z.literal('admin') }),
