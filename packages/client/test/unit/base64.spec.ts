@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, it } from '@jest/globals';
-import { fromBase64, toBase64 } from './bytes.js';
+import { fromBase64, toBase64 } from '../../src/values/bytes.js';
 
 it.each([
   ['a Buffer', Buffer.of(0, 251, 255, 1, 2, 3)],
