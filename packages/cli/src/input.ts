@@ -89,10 +89,10 @@ export function checkedJson(text: string, name: string): unknown {
   try {
     JSON.parse(text);
   } catch (error) {
-    throw new CommandFailure(
-      `${name} is not JSON${placeOfJsonError(error, text)}. Use double quotes, and no comments or trailing commas.`,
-      exitCodes.wrongUse,
-    );
+    const remedy = text.includes('\0')
+      ? 'It contains a NUL character. Save it as UTF-8.'
+      : 'Use double quotes, and no comments or trailing commas.';
+    throw new CommandFailure(`${name} is not JSON${placeOfJsonError(error, text)}. ${remedy}`, exitCodes.wrongUse);
   }
   return rawJson(text.trim());
 }
