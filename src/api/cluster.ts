@@ -32,10 +32,9 @@ export interface Cluster {
   readonly level: number;
   readonly levelHeldBackBy: readonly string[];
   readonly revision: number;
-  /** Missing on nodes of earlier releases. */
-  readonly quota?: QuotaUsage;
-  /** False if a client needs no token. Missing on nodes up to 0.5.0. */
-  readonly tokensRequired?: boolean;
+  readonly quota: QuotaUsage;
+  /** False if a client needs no token. */
+  readonly tokensRequired: boolean;
   readonly failuresTolerated: number | null;
   readonly members: readonly MemberState[];
   readonly changes: readonly { readonly id: string | null; readonly detail: string }[];
@@ -90,9 +89,9 @@ export interface NodeStatus {
   readonly uptimeSeconds: number;
   /** Its wall clock, in ISO 8601. */
   readonly time: string;
-  readonly warnings?: readonly Warning[];
+  readonly warnings: readonly Warning[];
   /** As in {@link Cluster}. */
-  readonly tokensRequired?: boolean;
+  readonly tokensRequired: boolean;
   readonly memory: { readonly rssBytes: number; readonly limitBytes: number };
   readonly node: {
     readonly id: string;

@@ -8,7 +8,7 @@ const timeoutMs = 3000;
 
 /** The warnings of all members, or only those of the node if it cannot collect them. @param status - Has just arrived. */
 export async function clusterWarnings(client: RaftdbClient, status: NodeStatus): Promise<ClusterWarnings> {
-  const own = { warnings: status.warnings ?? [], unchecked: [], storage: [] };
+  const own = { warnings: status.warnings, unchecked: [], storage: [] };
   const aheadMs = Date.parse(status.time) - Date.now();
   const found: ClusterWarnings = await client
     .request<ClusterWarnings>('GET', '/cluster/warnings', { timeoutMs })

@@ -15,7 +15,7 @@ import type { Context } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
 import { statusHelp } from '../help/status.js';
 import { nodeCondition, storageFailure } from '../node-condition.js';
-import { openClusterWarning, tokensRequired } from '../auth-status.js';
+import { openClusterWarning } from '../auth-status.js';
 import { counted } from '../output/output.js';
 import type { Style } from '../output/output.js';
 import { tableOf } from '../output/table.js';
@@ -55,12 +55,9 @@ async function status(context: Context<StatusFlags>): Promise<void> {
   if (options.wait !== undefined) {
     await client.ready({ timeoutMs: durationMs('--wait', options.wait) });
   }
-  const reported = await client.request<NodeStatus>('GET', '/status');
-  // Before a bootstrap, an older node would deny that it requires tokens.
-  const required = reported.node.clusterId === null ? reported.tokensRequired : await tokensRequired(client, reported);
-  const node = { ...reported, tokensRequired: required };
+  const node = await client.request<NodeStatus>('GET', '/status');
   await (options.node === true ? output.result(node, () => nodeText(node)) : showCluster(context, node));
-  if (required === false) {
+  if (!node.tokensRequired) {
     output.note(openClusterWarning);
   }
 }
@@ -68,7 +65,7 @@ async function status(context: Context<StatusFlags>): Promise<void> {
 async function showCluster({ client, output, options }: Context<StatusFlags>, node: NodeStatus): Promise<void> {
   const [view, found] = await Promise.all([client.request<Cluster>('GET', '/cluster'), clusterWarnings(client, node)]);
   const { storage: memberStorage, ...findings } = found;
-  const cluster = { ...view, ...findings, memberStorage, tokensRequired: node.tokensRequired };
+  const cluster = { ...view, ...findings, memberStorage };
   const { storage } = node;
   const isWorking = cluster.leaderId !== null && cluster.alarms.length === 0 && !storage.isFull;
   // Who waits for one node wants to know about that.
@@ -135,11 +132,7 @@ function verdictOf(
   return ['yellow', `The cluster works, but ${risk}`];
 }
 
-/** Older nodes have no quota. */
 function quotaLines({ quota }: Cluster): readonly string[] {
-  if (quota === undefined) {
-    return [];
-  }
   const { usedBytes, limitBytes, limitedBy } = quota;
   const percent = Math.floor((100 * usedBytes) / limitBytes);
   const origin = limitedBy === null ? '' : `, limit set by ${limitedBy}`;
@@ -147,7 +140,7 @@ function quotaLines({ quota }: Cluster): readonly string[] {
 }
 
 /** One line for each key, with the members that use it. */
-function keyLines(members: readonly MemberProtection[] = []): readonly string[] {
+function keyLines(members: readonly MemberProtection[]): readonly string[] {
   const ids = new Set(members.flatMap(({ encryptionKey }) => encryptionKey ?? []));
   return [...ids].map((id) => {
     const users = members.filter(({ encryptionKey }) => encryptionKey === id).map(({ member }) => member);
@@ -175,7 +168,7 @@ async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> 
     ),
     storage.encryptionKey ? `encrypted with key ${storage.encryptionKey}` : null,
     storageFailure(node),
-    ...(status.warnings ?? []).map(warningLine),
+    ...status.warnings.map(warningLine),
     '',
     ...events.map(({ time, text }) => `${time}   ${text}`),
   ]

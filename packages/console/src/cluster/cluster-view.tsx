@@ -81,12 +81,10 @@ function Tiles({ cluster, isCurrent, keys }: ClusterProps & { readonly keys: num
       <Tile name="Keys" value={formatCount(keys)}>
         Revision {formatCount(cluster.revision)}
       </Tile>
-      {quota && (
-        <Tile name="Quota" value={`${Math.floor((100 * quota.usedBytes) / quota.limitBytes)} %`}>
-          {formatBytes(quota.usedBytes)} of {formatBytes(quota.limitBytes)}
-          <Meter part={quota.usedBytes / quota.limitBytes} />
-        </Tile>
-      )}
+      <Tile name="Quota" value={`${Math.floor((100 * quota.usedBytes) / quota.limitBytes)} %`}>
+        {formatBytes(quota.usedBytes)} of {formatBytes(quota.limitBytes)}
+        <Meter part={quota.usedBytes / quota.limitBytes} />
+      </Tile>
     </dl>
   );
 }

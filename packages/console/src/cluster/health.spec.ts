@@ -24,6 +24,7 @@ const data: Cluster = {
   level: 9,
   levelHeldBackBy: [],
   revision: 0,
+  quota: { usedBytes: 0, limitBytes: 1, limitedBy: 'n0' },
   tokensRequired: true,
   failuresTolerated: 1,
   members: members({}, {}, {}),

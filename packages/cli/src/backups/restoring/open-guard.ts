@@ -2,13 +2,13 @@ import { hasCode } from '../../../../client/src/index.js';
 import type { CallOptions, Cluster, RaftdbClient } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
-import { openClusterWarning, tokensRequired } from '../../auth-status.js';
+import { openClusterWarning } from '../../auth-status.js';
 
 const warningTimeoutMs = 5000;
 
 /** For the backup of a cluster that required tokens. @throws unless this cluster is known to require them too. */
 export async function refuseOpenCluster({ client, interruption }: Context<unknown>): Promise<void> {
-  if ((await requiresTokens(client, { signal: interruption() })) !== true) {
+  if (!(await requiresTokens(client, { signal: interruption() }))) {
     throw new CommandFailure(
       'The backup is of a cluster that required tokens, but anybody could read it in this one. Start the nodes with --root-token-file and run `raftctl token require`, or add --allow-open. Nothing was changed.',
       exitCodes.refused,
@@ -23,9 +23,9 @@ export async function warnIfOpen({ client, output }: Context<unknown>): Promise<
   }
 }
 
-async function requiresTokens(client: RaftdbClient, options: CallOptions): Promise<boolean | undefined> {
+async function requiresTokens(client: RaftdbClient, options: CallOptions): Promise<boolean> {
   try {
-    return await tokensRequired(client, await client.request<Cluster>('GET', '/cluster', options));
+    return (await client.request<Cluster>('GET', '/cluster', options)).tokensRequired;
   } catch (error) {
     // Restoring a folder needs no admin token.
     if (hasCode(error, 'FORBIDDEN')) {
