@@ -28,7 +28,7 @@ export interface LaggingState extends Readonly<
 export interface SettledState extends LaggingState {
   readonly keyspace: LaggingState['keyspace'] & Pick<Keyspace, KeyQuery | LeasedKeyQuery>;
   readonly auth: LaggingState['auth'] & Pick<Auth, 'renewalPermissions'>;
-  readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list' | 'checkRelease'>;
+  readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list'>;
 }
 
 type KeyQuery = 'oldestRevision' | 'get' | 'lifetimeOf' | 'current' | 'historyReader';

@@ -1,4 +1,3 @@
-import { isKept } from './lifetimes.js';
 import type { LeaseId, Lifetime, PutLifetime } from './lifetimes.js';
 import type { Value } from './values.js';
 
@@ -94,30 +93,6 @@ export function operationsOf({ then, else: otherwise }: Transaction): Operation[
 export function conditionsOf(transaction: Transaction): TransactionCondition[] {
   const inner = operationsOf(transaction).filter((operation) => operation.op === 'txn');
   return [transaction, ...inner].flatMap((each) => each.if);
-}
-
-/** Whether a transaction has parts that need `leaseLevel`. */
-export function needsLeases(transaction: Transaction): boolean {
-  return (
-    conditionsOf(transaction).some(({ field }) => field === 'lease' || field === 'fence') ||
-    operationsOf(transaction).some((operation) => operation.op === 'put' && operation.lifetime !== undefined)
-  );
-}
-
-/** Whether a transaction writes or compares a bytes value. */
-export function hasBytes(transaction: Transaction): boolean {
-  return [...conditionsOf(transaction), ...operationsOf(transaction)].some(
-    (part) => 'value' in part && part.isBytes === true,
-  );
-}
-
-export function hasIncrement(transaction: Transaction): boolean {
-  return operationsOf(transaction).some(({ op }) => op === 'increment');
-}
-
-/** Whether a put of any branch keeps the lifetime of its key. */
-export function keepsLifetime(transaction: Transaction): boolean {
-  return operationsOf(transaction).some((operation) => operation.op === 'put' && isKept(operation.lifetime));
 }
 
 /** The lease of each put or increment among these operations that has one, with its key. */

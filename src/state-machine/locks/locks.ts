@@ -2,7 +2,7 @@ import { assert } from '../../lib/assert.js';
 import { textBytes } from '../../lib/bytes.js';
 import type { ByteReader } from '../../lib/bytes.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
-import type { Actor, Fence, LockCommand, QueueEntryId } from '../commands/commands.js';
+import type { Fence, LockCommand, QueueEntryId } from '../commands/commands.js';
 import { strictRenewalLevel, lockReleaseLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { GrowthResultOf, ResultOf } from '../commands/result-handlers.js';
@@ -93,17 +93,6 @@ export class Locks {
   /** See {@link WaitQueue.takeChanged}. */
   takeChangedWaiters(): readonly QueueEntryId[] | null {
     return this.queue.takeChanged();
-  }
-
-  /** What {@link lockReleaseLevel} would decide about a release, for the requests of a cluster below that level. */
-  checkRelease(
-    holder: LockHolder,
-    actor: Actor | undefined,
-  ): { refusal: AccessRefusal | null; isLeaseBorrowed: boolean } {
-    return {
-      refusal: this.holders.releaseRefusal(holder, actor),
-      isLeaseBorrowed: this.holders.isLeaseBorrowed(holder),
-    };
   }
 
   apply(mutation: Mutation, command: LockCommand): GrowthResultOf<LockCommand> | AccessRefusal {
