@@ -31,7 +31,7 @@ RAFTDB_DATA_DIR=/var/lib/raftdb # a comment
 export OTEL_EXPORTER_OTLP_ENDPOINT="http://localhost:4318"
 \`\`\`
 
-- The file is UTF-8 or UTF-16, with any line ends, and at most 1 MiB. Relative paths start at the working directory.
+- The file is UTF-8, or UTF-16 with a byte order mark. It has any line ends, and at most 1 MiB. Relative paths start at the working directory.
 - Only \`RAFTDB_*\` and \`OTEL_*\` are read. Other variables, such as \`NODE_OPTIONS\` and \`PGSSLMODE\`, cause a warning: set them in the environment.
 - Put passwords in single quotes. \`$\` is never expanded. An unquoted \`#\` inside a value, and an escape in double quotes, are refused.
 - A malformed line, an unknown setting, a wrong value, or two values for one name are refused with the file and line.
