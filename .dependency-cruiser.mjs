@@ -1,49 +1,31 @@
+/** What is pure, and so may be imported by the core. */
+const pure = ['shared/lib', 'shared/rules'];
+const [protocol, io, ports] = ['shared/protocol', 'shared/io', 'consensus/ports'];
+const [config, lifecycle, metrics, tls, runtime] = ['config', 'lifecycle', 'metrics', 'tls', 'process'].map(
+  (room) => `platform/${room}`,
+);
+
 /** What each folder of src/ imports besides itself. Reading top to bottom is reading from the core outwards. */
 const imports = {
-  api: [],
-  lib: [],
-  files: [],
-  raft: ['lib'],
-  'state-machine': ['lib'],
-  backup: ['state-machine', 'lib'],
-  ports: ['raft'],
-  dns: [],
-  config: ['files', 'lib'],
-  lifecycle: ['lib'],
-  tls: ['files', 'metrics', 'lifecycle', 'config', 'lib'],
-  metrics: ['config'],
-  process: ['files', 'config', 'dns', 'lib'],
-  storage: ['files', 'ports', 'raft', 'process', 'config', 'metrics', 'dns', 'lib'],
-  transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'dns', 'lib'],
-  consensus: ['ports', 'raft', 'process', 'lifecycle', 'config', 'metrics', 'lib'],
-  services: [
-    'files',
-    'api',
-    'backup',
-    'consensus',
-    'ports',
-    'state-machine',
-    'process',
-    'metrics',
-    'lifecycle',
-    'config',
-    'lib',
-  ],
-  cluster: ['files', 'services', 'api', 'consensus', 'state-machine', 'tls', 'lifecycle', 'config', 'dns', 'lib'],
-  telemetry: ['services', 'process', 'metrics', 'config', 'dns', 'lib'],
-  http: [
-    'telemetry',
-    'cluster',
-    'services',
-    'api',
-    'consensus',
-    'ports',
-    'state-machine',
-    'metrics',
-    'tls',
-    'config',
-    'lib',
-  ],
+  [protocol]: [],
+  'shared/lib': [],
+  'shared/rules': ['shared/lib'],
+  [io]: [],
+  raft: pure,
+  'state-machine': pure,
+  'backup-format': ['state-machine', ...pure],
+  [ports]: ['raft'],
+  [config]: [io, ...pure],
+  [lifecycle]: pure,
+  [tls]: [metrics, lifecycle, config, io, ...pure],
+  [metrics]: [config],
+  [runtime]: [config, io, ...pure],
+  storage: [ports, 'raft', runtime, config, metrics, io, ...pure],
+  transport: [ports, 'raft', tls, config, metrics, io, ...pure],
+  consensus: ['raft', runtime, lifecycle, config, metrics, ...pure],
+  services: ['backup-format', 'consensus', 'state-machine', runtime, metrics, lifecycle, config, 'shared'],
+  cluster: ['services', 'consensus', 'state-machine', tls, lifecycle, config, 'shared'],
+  http: ['cluster', 'services', 'consensus', 'state-machine', runtime, metrics, tls, config, 'shared'],
 };
 
 /**
@@ -59,6 +41,7 @@ const rooms = {
   ],
   'state-machine/keyspace': ['records', 'history', 'versions'],
   consensus: [
+    'ports',
     'consensus.config.ts',
     'callers',
     'reports',
@@ -84,8 +67,8 @@ const rooms = {
     'joining',
     'status',
   ],
-  config: ['values', 'table', 'suggestions', 'reading'],
-  http: ['connections', 'responses', 'requests', 'server', 'hooks', 'guards', 'openapi'],
+  [config]: ['values', 'table', 'suggestions', 'reading'],
+  http: ['telemetry', 'connections', 'responses', 'requests', 'server', 'hooks', 'guards', 'openapi'],
   services: [
     ...['context', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'quota', 'backup'],
@@ -170,7 +153,7 @@ export default {
       severity: 'error',
       comment: 'These modules see only their own namespace of the configuration.',
       from: { path: '^src/(consensus|storage|transport)/', pathNot: '\\.(config|spec)\\.ts$' },
-      to: { path: '^src/config/(config\\.module|table/settings)\\.ts$' },
+      to: { path: '^src/platform/config/(config\\.module|table/settings)\\.ts$' },
     },
     {
       name: 'services-know-no-protocol',
@@ -182,8 +165,8 @@ export default {
       name: 'pure',
       severity: 'error',
       comment:
-        'lib/, raft/ and state-machine/ import no package and no node module; lib/ has functions of bytes from buffer and pretty-bytes.',
-      from: { path: '^src/(lib|raft|state-machine)/', pathNot: '\\.spec\\.ts$' },
+        'The core and its helpers import no package and no node module; shared/lib/ has functions of bytes from buffer and pretty-bytes.',
+      from: { path: '^src/(shared/(lib|rules)|raft|state-machine)/', pathNot: '\\.spec\\.ts$' },
       to: {
         dependencyTypes: ['npm', 'npm-dev', 'npm-peer', 'npm-optional', 'core'],
         pathNot: 'node_modules/(sorted-btree|pretty-bytes)/|^(node:)?buffer$',
@@ -224,15 +207,15 @@ export default {
     {
       name: 'opentelemetry-in-traces',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/telemetry/traces/' },
+      from: { path: '^src/', pathNot: '^src/http/telemetry/traces/' },
       to: { path: 'node_modules/@opentelemetry/' },
     },
     {
       name: 'traces-on-demand',
       severity: 'error',
       comment: 'A node that does not trace does not load the SDK.',
-      from: { path: '^src/', pathNot: '^src/telemetry/traces/' },
-      to: { path: '^src/telemetry/traces/', dynamic: false },
+      from: { path: '^src/', pathNot: '^src/http/telemetry/traces/' },
+      to: { path: '^src/http/telemetry/traces/', dynamic: false },
     },
     {
       name: 'sockets-in-transport',
@@ -240,11 +223,11 @@ export default {
       from: {
         path: '^src/',
         pathNot: [
-          '^src/(transport/|tls/|dns/|http/hooks/client-certificate\\.ts$|commands/node-supervisor\\.ts$)',
+          '^src/(transport/|platform/tls/|shared/io/|http/hooks/client-certificate\\.ts$|raftd/node-supervisor\\.ts$)',
           // This only makes the TLS options of the driver.
           '^src/storage/postgres/load-tls-files\\.ts$',
           // These only parse addresses.
-          '^src/(config/values/networks|http/requests/trusted-proxies)\\.ts$',
+          '^src/(platform/config/values/networks|http/requests/trusted-proxies)\\.ts$',
         ],
       },
       to: {
@@ -260,7 +243,7 @@ export default {
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
         pathNot:
-          '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|json/)|^src/tls/pem|node_modules/(croner|@exodus/bytes)/',
+          '^packages/client/src/|^src/shared/(protocol/|io/|lib/(assert|duration|json/))|node_modules/(croner|@exodus/bytes)/',
         dependencyTypesNot: ['core'],
       },
     },
@@ -270,7 +253,7 @@ export default {
       comment: 'What is for Nest needs Nest alone, and the rest of the client does not need it.',
       from: { path: '^packages/client/src/nestjs/' },
       to: {
-        pathNot: '^packages/client/src/|^src/(api/|files/|lib/duration)|node_modules/@nestjs/(common|core)/',
+        pathNot: '^packages/client/src/|^src/shared/(protocol/|io/|lib/duration)|node_modules/@nestjs/(common|core)/',
         dependencyTypesNot: ['core'],
       },
     },
@@ -288,8 +271,7 @@ export default {
       from: { path: '^packages/cli/src/' },
       to: {
         path: '^src/',
-        pathNot:
-          '^src/(api|backup|lib)/|^src/files/file-text|^src/process/proxy-options|^src/http/connections/byte-budget',
+        pathNot: '^src/(shared|backup-format)/',
       },
     },
     {
@@ -298,7 +280,7 @@ export default {
       from: { path: '^packages/console/src/' },
       to: {
         path: '^src/|^packages/(cli|client)/src/',
-        pathNot: '^src/api/(concealed|json-pointer|rollback|tokens)|^packages/client/src/values/bytes',
+        pathNot: '^src/shared/protocol/(concealed|json-pointer|rollback|tokens)|^packages/client/src/values/bytes',
       },
     },
     { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },

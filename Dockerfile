@@ -60,5 +60,5 @@ EXPOSE 8089 8091
 VOLUME ["/var/lib/raftdb"]
 STOPSIGNAL SIGTERM
 # No HEALTHCHECK: the address is an argument of the node, so whoever starts it asks /livez and /readyz there.
-# src/process/heap-flags.ts defines and explains these options.
+# src/raftd/process/heap-flags.ts defines and explains these options.
 ENTRYPOINT ["node", "--v8-pool-size=1", "--no-memory-reducer", "dist/main.js"]

@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { makeCertificates } from '../src/commands/make-certificates.js';
+import { makeCertificates } from '../src/raftd/subcommands/make-certificates.js';
 import { urlOf } from '../test/support/cluster/ask-node.js';
 import { buildWhereStale } from '../test/support/cluster/build.js';
 import { notePorts, objectionTo } from '../test/support/postgres/data-owner.js';

@@ -1,8 +1,8 @@
-import { exitCodes } from '../src/commands/exit-codes.js';
-import { boundOf, settingRelations } from '../src/config/table/setting-relations.js';
-import { flagOf, settingTable } from '../src/config/table/settings.js';
-import type { Setting } from '../src/config/table/settings.js';
-import { acceptedValues, describeDefault } from '../src/config/values/setting-value.js';
+import { exitCodes } from '../src/raftd/exit-codes.js';
+import { boundOf, settingRelations } from '../src/platform/config/table/setting-relations.js';
+import { flagOf, settingTable } from '../src/platform/config/table/settings.js';
+import type { Setting } from '../src/platform/config/table/settings.js';
+import { acceptedValues, describeDefault } from '../src/platform/config/values/setting-value.js';
 
 /** The meaning of every code. A new code needs a line here to compile. */
 const exitMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
@@ -43,7 +43,7 @@ export function configurationPage(): string {
   return [
     '# Node settings',
     '',
-    '<!-- Made from src/config/table/ by `npm run docs:make`; change it there. -->',
+    '<!-- Made from src/platform/config/table/ by `npm run docs:make`; change it there. -->',
     '',
     '`raftd [flags] DATA_DIR` runs one node. Flags take one dash or two, `-id x` or `-id=x`. A flag wins over its environment',
     'variable, and the variable over the configuration file.',

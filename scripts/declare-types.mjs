@@ -17,7 +17,9 @@ const flags =
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope |
   ts.TypeFormatFlags.UseSingleQuotesForStringLiteralType;
 
-const { settingTable } = await import(pathToFileURL(join(root, 'build', 'config', 'table', 'settings.js')).href);
+const { settingTable } = await import(
+  pathToFileURL(join(root, 'build', 'platform', 'config', 'table', 'settings.js')).href
+);
 const helpOf = new Map(settingTable.map(({ name, help }) => [name, help.replace(/--([a-z][a-z-]*)/g, optionOfFlag)]));
 
 const program = programOfSources();

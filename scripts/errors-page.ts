@@ -1,6 +1,6 @@
 import { format, resolveConfig } from 'prettier';
-import type { ProblemCode } from '../src/api/problems.js';
-import { problemKinds } from '../src/api/problem-kinds.js';
+import type { ProblemCode } from '../src/shared/protocol/problems.js';
+import { problemKinds } from '../src/shared/protocol/problem-kinds.js';
 
 const sizeLimit = 'See the [size limits](../operations/security.md#limits).';
 const foreignPage = 'See the rules for [browsers](../operations/security.md#browsers).';
@@ -38,7 +38,7 @@ export async function errorsPage(): Promise<string> {
   const text = [
     '# Error codes',
     '',
-    '<!-- Made by `npm run docs:make`; change it in src/api/problem-kinds.ts and scripts/errors-page.ts. -->',
+    '<!-- Made by `npm run docs:make`; change it in src/shared/protocol/problem-kinds.ts and scripts/errors-page.ts. -->',
     '',
     'An error is `application/problem+json`, with a `code` for programs and a `detail` for people. After a 503 with one of',
     'these codes, nothing has changed, and you can [retry](retries.md) at another node.',

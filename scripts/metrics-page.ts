@@ -1,5 +1,5 @@
 import { format, resolveConfig } from 'prettier';
-import { Metrics } from '../src/metrics/metrics.js';
+import { Metrics } from '../src/platform/metrics/metrics.js';
 
 interface Described {
   readonly name: string;
@@ -16,7 +16,7 @@ export async function metricsPage(): Promise<string> {
   const text = [
     '# Metrics',
     '',
-    '<!-- Made from src/metrics/metrics.ts by `npm run docs:make`; change it there. -->',
+    '<!-- Made from src/platform/metrics/metrics.ts by `npm run docs:make`; change it there. -->',
     '',
     'Every node serves `GET /metrics` in the Prometheus text format, even without a leader. Unknown values are absent.',
     '',

@@ -1,21 +1,21 @@
 import { Module } from '@nestjs/common';
 import type { DynamicModule, Type } from '@nestjs/common';
 import { ClusterModule } from './cluster/cluster.module.js';
-import { configModule } from './config/config.module.js';
-import type { Settings } from './config/table/settings.js';
+import { configModule } from './platform/config/config.module.js';
+import type { Settings } from './platform/config/table/settings.js';
 import { consensusConfig } from './consensus/consensus.config.js';
 import { ConsensusModule } from './consensus/consensus.module.js';
 import { HttpModule } from './http/http.module.js';
-import { LifecycleModule } from './lifecycle/lifecycle.module.js';
-import { MetricsModule } from './metrics/metrics.module.js';
+import { LifecycleModule } from './platform/lifecycle/lifecycle.module.js';
+import { MetricsModule } from './platform/metrics/metrics.module.js';
 import { NodeStartup } from './node-startup.js';
 import { ServicesModule } from './services/services.module.js';
 import type { Engine } from './services/validation/engine.js';
 import { ValidationModule } from './services/validation/validation.module.js';
 import { storageConfig } from './storage/storage.config.js';
 import { StorageModule } from './storage/storage.module.js';
-import type { NodeTls } from './tls/node-tls.js';
-import { TlsModule } from './tls/tls.module.js';
+import type { NodeTls } from './platform/tls/node-tls.js';
+import { TlsModule } from './platform/tls/tls.module.js';
 import { transportConfig } from './transport/transport.config.js';
 import { TransportModule } from './transport/transport.module.js';
 

@@ -1,7 +1,7 @@
-import { EmbeddedNode } from './embedded/embedded-node.js';
-import type { StartOptions } from './embedded/start-options.js';
+import { EmbeddedNode } from './raftd/embedded/embedded-node.js';
+import type { StartOptions } from './raftd/embedded/start-options.js';
 
-export type { StartOptions } from './embedded/start-options.js';
+export type { StartOptions } from './raftd/embedded/start-options.js';
 
 /** A node that runs inside this program. */
 export interface RunningNode {

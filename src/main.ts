@@ -2,12 +2,12 @@
 import { hostname } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import { readCommandLine } from './config/reading/command-line.js';
-import type { CommandLineOutcome } from './config/reading/command-line.js';
-import { takeFlag } from './config/reading/offline-commands.js';
-import { setHeapFlags } from './process/heap-flags.js';
-import { outliveReaders } from './process/stdio-errors.js';
-import { exitOnStopSignals, handleOtherSignals, stopWithShellOfNpm } from './process/signals.js';
+import { readCommandLine } from './platform/config/reading/command-line.js';
+import type { CommandLineOutcome } from './platform/config/reading/command-line.js';
+import { takeFlag } from './platform/config/reading/offline-commands.js';
+import { setHeapFlags } from './raftd/process/heap-flags.js';
+import { outliveReaders } from './platform/process/stdio-errors.js';
+import { exitOnStopSignals, handleOtherSignals, stopWithShellOfNpm } from './raftd/process/signals.js';
 import { prepareWorker } from './storage/sqlite/prepared-worker.js';
 
 // Modules that load Nest are imported where they are used, because that takes most of a start.
@@ -26,24 +26,24 @@ switch (commandLine.kind) {
     }
     break;
   case 'certs': {
-    const { runMakeCertificates } = await import('./commands/make-certificates.js');
+    const { runMakeCertificates } = await import('./raftd/subcommands/make-certificates.js');
     await runMakeCertificates(commandLine.request);
     break;
   }
   case 'chartSecrets': {
-    const { runChartSecrets } = await import('./commands/chart-secrets.js');
+    const { runChartSecrets } = await import('./raftd/subcommands/chart-secrets.js');
     await runChartSecrets(commandLine.plan);
     break;
   }
   case 'restore': {
     await logNotes(commandLine);
-    const { restoreData } = await import('./commands/restore-data.js');
+    const { restoreData } = await import('./raftd/subcommands/restore-data.js');
     await restoreData(commandLine.request, commandLine.settings);
     break;
   }
   case 'recover': {
     await logNotes(commandLine);
-    const { recoverData } = await import('./commands/recover-data.js');
+    const { recoverData } = await import('./raftd/subcommands/recover-data.js');
     await recoverData(commandLine.request, commandLine.settings);
     break;
   }
@@ -60,7 +60,7 @@ async function run(accepted: Extract<CommandLineOutcome, { kind: 'run' }>): Prom
   stopWithShellOfNpm();
   const handOverSignals = exitOnStopSignals();
   await logNotes(accepted);
-  const { runNode } = await import('./commands/run-node.js');
+  const { runNode } = await import('./raftd/run-node.js');
   // A signal that came while the modules were loaded is handled in one of the next two turns of the event loop.
   await setImmediate();
   await setImmediate();
@@ -71,7 +71,7 @@ async function run(accepted: Extract<CommandLineOutcome, { kind: 'run' }>): Prom
 
 async function logNotes({ settings, notes }: Extract<CommandLineOutcome, { settings: unknown }>): Promise<void> {
   if (notes.length > 0) {
-    const { createLogger } = await import('./process/node-logger.js');
+    const { createLogger } = await import('./platform/process/node-logger.js');
     const logger = createLogger(settings);
     notes.forEach(({ level, text }) => {
       logger[level === 'warn' ? 'warn' : 'log'](text, 'Settings');
@@ -86,7 +86,7 @@ async function printRefusal(output: string): Promise<void> {
     process.stderr.write(output);
     return;
   }
-  const { createLogger } = await import('./process/node-logger.js');
+  const { createLogger } = await import('./platform/process/node-logger.js');
   const id = given('id', 'RAFTDB_ID') ?? hostname();
   createLogger({ id, logFormat: 'json', logLevel: 'error' }).fatal(output.replace(/^raftd: /, '').trimEnd(), 'Node');
 }

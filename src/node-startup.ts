@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 import { ClusterStartup } from './cluster/cluster-startup.js';
 import { Readiness } from './cluster/status/readiness.js';
-import { NodeLifecycle } from './lifecycle/node-lifecycle.js';
-import { TaskRunner } from './lifecycle/task-runner.js';
+import { NodeLifecycle } from './platform/lifecycle/node-lifecycle.js';
+import { TaskRunner } from './platform/lifecycle/task-runner.js';
 
 /** The pauses between two checks whether a starting node is ready. */
 const readinessPauses = { firstMs: 10, maxMs: 500, growth: 1.1 };

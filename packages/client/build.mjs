@@ -78,7 +78,7 @@ const withServer = {
   name: 'with-server',
   setup({ onResolve }) {
     onResolve({ filter: /\/in-memory-node\.js$/ }, () => ({
-      path: join(here, '../../build/embedded/in-memory-node.js'),
+      path: join(here, '../../build/raftd/embedded/in-memory-node.js'),
     }));
   },
 };

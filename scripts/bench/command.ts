@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { programVersion } from '../../src/config/reading/program-version.js';
+import { programVersion } from '../../src/platform/config/reading/program-version.js';
 import { buildWhereStale, projectFolder } from '../../test/support/cluster/build.js';
 import { goalLines, tableLines } from './figures.js';
 import type { Goal, Table } from './figures.js';

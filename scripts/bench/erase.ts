@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { RaftdbClient } from '../../packages/client/src/index.js';
-import type { ClusterWarnings } from '../../src/api/cluster.js';
+import type { ClusterWarnings } from '../../src/shared/protocol/cluster.js';
 import { projectFolder } from '../../test/support/cluster/build.js';
 import { until } from '../../test/support/eventually.js';
 import type { PostgresServer } from '../../test/support/postgres/postgres-server.js';

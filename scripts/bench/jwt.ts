@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { RaftdbClient } from '../../packages/client/src/index.js';
-import type { CreatedToken } from '../../src/api/tokens.js';
+import type { CreatedToken } from '../../src/shared/protocol/tokens.js';
 import { command } from './command.js';
 import { atLeast, medians, rateRatio } from './figures.js';
 import { fill, roundsInTurns, runBlock } from './load/block.js';

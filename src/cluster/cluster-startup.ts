@@ -1,12 +1,12 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
+import { SETTINGS } from '../platform/config/config.module.js';
+import type { Settings } from '../platform/config/table/settings.js';
 import { Enrollment } from '../consensus/enrollment.js';
 import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
-import { assert } from '../lib/assert.js';
-import { ThrottledLogger } from '../lib/throttled-logger.js';
-import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
+import { assert } from '../shared/lib/assert.js';
+import { ThrottledLogger } from '../shared/lib/throttled-logger.js';
+import { NodeLifecycle } from '../platform/lifecycle/node-lifecycle.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
 import { MemberClient } from './client/member-client.js';
 import { Bootstrap } from './bootstrap/bootstrap.js';

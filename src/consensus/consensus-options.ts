@@ -1,7 +1,7 @@
-import { unappliedCostMax } from '../lib/write-cost.js';
+import { unappliedCostMax } from '../shared/rules/write-cost.js';
 import type { CoreConfig } from '../raft/index.js';
-import type { StoredIdentity } from '../ports/log-store.port.js';
-import type { StateMachine } from '../ports/state-machine.port.js';
+import type { StoredIdentity } from './ports/log-store.port.js';
+import type { StateMachine } from './ports/state-machine.port.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import type { LoopLimits } from './loop/raft-loop.js';
 

@@ -1,6 +1,6 @@
 import { registerAs } from '@nestjs/config';
 import type { ConfigFactoryKeyHost } from '@nestjs/config';
-import type { SettingName, Settings } from '../config/table/settings.js';
+import type { SettingName, Settings } from '../platform/config/table/settings.js';
 
 /** The rows of `config/table/` that consensus reads. */
 const names = [

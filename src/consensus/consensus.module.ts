@@ -1,7 +1,7 @@
 import { ConfigurableModuleBuilder, Global, Module } from '@nestjs/common';
-import { Clock } from '../ports/clock.port.js';
-import { Scheduler } from '../ports/scheduler.port.js';
-import { StateMachine } from '../ports/state-machine.port.js';
+import { Clock } from './ports/clock.port.js';
+import { Scheduler } from './ports/scheduler.port.js';
+import { StateMachine } from './ports/state-machine.port.js';
 import { KeyValueStore } from '../state-machine/index.js';
 import { CONSENSUS_SETTINGS } from './consensus.config.js';
 import type { ConsensusSettings } from './consensus.config.js';

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import type { TaskRunner } from '../lifecycle/task-runner.js';
-import { FreeSpace } from '../ports/free-space.port.js';
+import type { TaskRunner } from '../platform/lifecycle/task-runner.js';
+import { FreeSpace } from './ports/free-space.port.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { FreeSpaceMonitor } from './free-space-monitor.js';
 import type { Replica } from './replica.js';

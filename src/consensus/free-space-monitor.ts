@@ -1,8 +1,8 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { Periodic } from '../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../lifecycle/periodic-task.js';
-import { TaskRunner } from '../lifecycle/task-runner.js';
-import { FreeSpace } from '../ports/free-space.port.js';
+import { Periodic } from '../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../platform/lifecycle/periodic-task.js';
+import { TaskRunner } from '../platform/lifecycle/task-runner.js';
+import { FreeSpace } from './ports/free-space.port.js';
 import { CONSENSUS_SETTINGS } from './consensus.config.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { programVersion } from '../config/reading/program-version.js';
-import { Metrics } from '../metrics/metrics.js';
+import { programVersion } from '../platform/config/reading/program-version.js';
+import { Metrics } from '../platform/metrics/metrics.js';
 import { CONSENSUS_SETTINGS } from './consensus.config.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';

@@ -1,4 +1,4 @@
-import type { StateMachine } from '../ports/state-machine.port.js';
+import type { StateMachine } from './ports/state-machine.port.js';
 import type { RaftNode } from './raft-node.js';
 import type { RaftStatus } from './reports/raft-status.js';
 

@@ -1,14 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
-import { Metrics } from '../metrics/metrics.js';
-import { Clock } from '../ports/clock.port.js';
-import { FreeSpace } from '../ports/free-space.port.js';
-import type { Protection } from '../ports/log-store.port.js';
-import { PeerTransport } from '../ports/peer-transport.port.js';
-import { StateMachine } from '../ports/state-machine.port.js';
-import { StoredSize } from '../ports/stored-size.port.js';
+import { NodeLifecycle } from '../platform/lifecycle/node-lifecycle.js';
+import { Metrics } from '../platform/metrics/metrics.js';
+import { Clock } from './ports/clock.port.js';
+import { FreeSpace } from './ports/free-space.port.js';
+import type { Protection } from './ports/log-store.port.js';
+import { PeerTransport } from './ports/peer-transport.port.js';
+import { StateMachine } from './ports/state-machine.port.js';
+import { StoredSize } from './ports/stored-size.port.js';
 import { Configuration } from '../raft/index.js';
-import type { MemberProgress } from '../ports/member-messages.js';
+import type { MemberProgress } from './ports/member-messages.js';
 import type { InstanceId, MembershipChange, NodeId, ReadConfirmation, SilentMember } from '../raft/index.js';
 import {
   AwaitingStorageError,

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import { unprotected } from '../ports/log-store.port.js';
-import type { Protection } from '../ports/log-store.port.js';
+import { unprotected } from './ports/log-store.port.js';
+import type { Protection } from './ports/log-store.port.js';
 import { StoragePurger } from './storage-purger.js';
 
 let nowMs: number;

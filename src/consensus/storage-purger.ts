@@ -1,10 +1,10 @@
 import { Injectable, Logger } from '@nestjs/common';
-import { Backoff } from '../lib/backoff.js';
-import { Periodic } from '../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../lifecycle/periodic-task.js';
-import { Clock } from '../ports/clock.port.js';
-import { LogStore, unprotected } from '../ports/log-store.port.js';
-import { isOutage } from '../ports/outage.js';
+import { Backoff } from '../shared/lib/backoff.js';
+import { Periodic } from '../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../platform/lifecycle/periodic-task.js';
+import { Clock } from './ports/clock.port.js';
+import { LogStore, unprotected } from './ports/log-store.port.js';
+import { isOutage } from './ports/outage.js';
 import type { LogIndex } from '../raft/index.js';
 import { Replica } from './replica.js';
 

@@ -1,10 +1,10 @@
 import type { RequestListener } from 'node:http';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Settings } from '../config/table/settings.js';
-import { assert } from '../lib/assert.js';
+import type { Settings } from '../platform/config/table/settings.js';
+import { assert } from '../shared/lib/assert.js';
 import { Problem } from '../services/context/problem.js';
-import { NodeTls } from '../tls/node-tls.js';
+import { NodeTls } from '../platform/tls/node-tls.js';
 import { tooLargeProblem } from './hooks/body-limits.js';
 import { Cors } from './hooks/cors.js';
 import { requestId, timeoutMsOf } from './requests/api-request.js';

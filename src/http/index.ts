@@ -1,6 +1,6 @@
 /** What the routes import from the rest of http/. */
 export { Problem } from '../services/context/problem.js';
-export type { ProblemCode } from '../api/problems.js';
+export type { ProblemCode } from '../shared/protocol/problems.js';
 export {
   HttpResponse,
   joinBody,
@@ -10,7 +10,7 @@ export {
   ResumableResponse,
 } from './responses/http-response.js';
 export type { BodyText, BodyWriter, HeaderList } from './responses/http-response.js';
-export { SMALL_BODY_BYTES } from './connections/byte-budget.js';
+export { SMALL_BODY_BYTES } from '../shared/io/byte-budget.js';
 export { Connection } from './connections/connection.js';
 export type { ResponseBuffer } from './connections/response-buffer.js';
 export { copyIfCapacity, joinIfCapacity, reserveCapacity, withCapacity } from './responses/backpressure.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../lib/random.js';
+import type { Random } from '../shared/lib/random.js';
 import { countOwnVote } from './election/campaign.js';
 import { continueEarlyCampaign, handleConnectionRefused } from './election/early-campaign.js';
 import { transferLeadership } from './election/leadership-transfer.js';

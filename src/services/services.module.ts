@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { Metrics } from '../metrics/metrics.js';
+import { Metrics } from '../platform/metrics/metrics.js';
 import { KeyValueStore } from '../state-machine/index.js';
 import { Access } from './auth/access.js';
 import { AuditLog } from './auth/audit-log.js';

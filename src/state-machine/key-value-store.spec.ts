@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText, NewerFormatError } from '../lib/bytes.js';
+import { encodeText, NewerFormatError } from '../shared/lib/bytes.js';
 import { encodeCommand } from './commands/command-codec.js';
 import type { Command, Condition } from './commands/commands.js';
 import { KeyValueStore } from './key-value-store.js';

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Global, Module } from '@nestjs/common';
-import { FreeSpace } from '../ports/free-space.port.js';
-import { LogStore, unprotected } from '../ports/log-store.port.js';
-import type { StoredLog } from '../ports/log-store.port.js';
-import { SnapshotStore } from '../ports/snapshot-store.port.js';
-import { StoredSize } from '../ports/stored-size.port.js';
+import { FreeSpace } from '../consensus/ports/free-space.port.js';
+import { LogStore, unprotected } from '../consensus/ports/log-store.port.js';
+import type { StoredLog } from '../consensus/ports/log-store.port.js';
+import { SnapshotStore } from '../consensus/ports/snapshot-store.port.js';
+import { StoredSize } from '../consensus/ports/stored-size.port.js';
 import type { LogIndex, NodeId } from '../raft/index.js';
 
 /** Accepts everything and keeps nothing: for a cluster of one node that never starts again, which reads nothing back. */

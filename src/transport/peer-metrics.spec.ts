@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Metrics } from '../metrics/metrics.js';
+import { Metrics } from '../platform/metrics/metrics.js';
 import { PeerStats } from './links/peer-stats.js';
 import { PeerMetrics } from './peer-metrics.js';
 

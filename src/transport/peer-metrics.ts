@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { Metrics } from '../metrics/metrics.js';
+import { Metrics } from '../platform/metrics/metrics.js';
 import { PeerStats } from './links/peer-stats.js';
 
 type PeerCounter = Metrics['peerBytes'];

@@ -1,6 +1,6 @@
 import { Controller } from '@nestjs/common';
 import { EventPattern } from '@nestjs/microservices';
-import type { PeerMessage, PeerMessageType } from '../ports/member-messages.js';
+import type { PeerMessage, PeerMessageType } from '../consensus/ports/member-messages.js';
 import { PeerServer } from './links/peer-server.js';
 import { TcpPeerTransport } from './tcp-peer-transport.js';
 

@@ -1,8 +1,8 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
-import { PeerTransport } from '../ports/peer-transport.port.js';
-import type { ForeignGreeting, LocalIdentity } from '../ports/peer-transport.port.js';
-import type { PeerMessage } from '../ports/member-messages.js';
+import { PeerTransport } from '../consensus/ports/peer-transport.port.js';
+import type { ForeignGreeting, LocalIdentity } from '../consensus/ports/peer-transport.port.js';
+import type { PeerMessage } from '../consensus/ports/member-messages.js';
 import type { Configuration, InstanceId, NodeId } from '../raft/index.js';
 import { AcceptedLinks } from './links/accepted-links.js';
 import type { FrameSocket } from './links/frame-socket.js';
@@ -14,7 +14,7 @@ import { PeerClient } from './links/peer-client.js';
 import { PeerDirectory, sameTarget } from './links/peer-directory.js';
 import { PeerServer } from './links/peer-server.js';
 import { PeerStats } from './links/peer-stats.js';
-import { ThrottledLogger, printable } from '../lib/throttled-logger.js';
+import { ThrottledLogger, printable } from '../shared/lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './links/transport-options.js';
 import type { TransportOptions } from './links/transport-options.js';
 

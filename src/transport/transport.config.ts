@@ -1,8 +1,8 @@
 import { registerAs } from '@nestjs/config';
 import type { ConfigFactoryKeyHost } from '@nestjs/config';
-import type { Settings } from '../config/table/settings.js';
-import { bindAddress } from '../lib/address.js';
-import type { NodeTls } from '../tls/node-tls.js';
+import type { Settings } from '../platform/config/table/settings.js';
+import { bindAddress } from '../shared/lib/address.js';
+import type { NodeTls } from '../platform/tls/node-tls.js';
 import type { TransportOptions } from './links/transport-options.js';
 
 /** The configuration namespace of the `TransportModule`. */

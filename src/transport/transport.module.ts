@@ -1,5 +1,5 @@
 import { ConfigurableModuleBuilder, Global, Module } from '@nestjs/common';
-import { PeerTransport } from '../ports/peer-transport.port.js';
+import { PeerTransport } from '../consensus/ports/peer-transport.port.js';
 import { AcceptedLinks } from './links/accepted-links.js';
 import { PeerServer } from './links/peer-server.js';
 import { PeerStats } from './links/peer-stats.js';

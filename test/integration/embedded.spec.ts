@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ConsoleLogger, Logger } from '@nestjs/common';
-import { freePort } from '../../src/embedded/free-port.js';
+import { freePort } from '../../src/raftd/embedded/free-port.js';
 import { startNode } from '../../src/index.js';
 import type { RunningNode, StartOptions } from '../../src/index.js';
 

@@ -1,5 +1,5 @@
-import { at } from '../../src/lib/assert.js';
-import type { Random } from '../../src/lib/random.js';
+import { at } from '../../src/shared/lib/assert.js';
+import type { Random } from '../../src/shared/lib/random.js';
 
 /** One of the items, each as likely as the others. */
 export function pick<T>(random: Random, items: readonly T[]): T {

@@ -1,4 +1,4 @@
-import type { Random } from '../../src/lib/random.js';
+import type { Random } from '../../src/shared/lib/random.js';
 import { pick, spread } from './draw.js';
 
 const textPieces = [

@@ -1,4 +1,4 @@
-import { decodeText } from '../../src/lib/bytes.js';
+import { decodeText } from '../../src/shared/lib/bytes.js';
 import type { StoredValue } from '../../src/state-machine/index.js';
 
 /** What was stored, its value as a text. */

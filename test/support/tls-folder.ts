@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { issueCertificate } from '../../src/tls/issue-certificates.js';
-import type { IssuedCertificate } from '../../src/tls/issue-certificates.js';
+import { issueCertificate } from '../../src/platform/tls/issue-certificates.js';
+import type { IssuedCertificate } from '../../src/platform/tls/issue-certificates.js';
 
 const dayMs = 86_400_000;
 

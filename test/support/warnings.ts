@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { assert } from '../../src/lib/assert.js';
+import { assert } from '../../src/shared/lib/assert.js';
 import type { NodeProcess } from './cluster/node-process.js';
 
 /** What a node warns of where the machine is slow: it waits for others for more than ten seconds. */

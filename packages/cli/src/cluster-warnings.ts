@@ -1,5 +1,5 @@
-import { clockSkewMsMax, describeSkew } from '../../../src/api/clock-skew.js';
-import type { ClusterWarnings, NodeStatus, Warning } from '../../../src/api/cluster.js';
+import { clockSkewMsMax, describeSkew } from '../../../src/shared/protocol/clock-skew.js';
+import type { ClusterWarnings, NodeStatus, Warning } from '../../../src/shared/protocol/cluster.js';
 import type { RaftdbClient } from '../../client/src/index.js';
 import { inLine } from './output/escape.js';
 

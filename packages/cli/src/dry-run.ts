@@ -1,4 +1,4 @@
-import { transactionOperationsMax } from '../../../src/lib/limits.js';
+import { transactionOperationsMax } from '../../../src/shared/rules/limits.js';
 import type { CallOptions, Operation, RaftdbClient } from '../../client/src/index.js';
 import { failureOf } from './exit-codes.js';
 

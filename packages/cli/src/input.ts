@@ -1,6 +1,6 @@
 import { createReadStream, fstatSync, statSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
-import { fileDecoder } from '../../../src/files/file-text.js';
+import { fileDecoder } from '../../../src/shared/io/file-text.js';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { inLine } from './output/escape.js';

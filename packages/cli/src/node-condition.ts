@@ -1,4 +1,4 @@
-import type { Cluster, NodeStatus } from '../../../src/api/cluster.js';
+import type { Cluster, NodeStatus } from '../../../src/shared/protocol/cluster.js';
 import { inLine } from './output/escape.js';
 
 /** Why the responding node cannot serve requests, and what to do. Null if it can, or if an alarm says why. */

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { isBareRootSecret } from '../../../src/api/tokens.js';
+import { isBareRootSecret } from '../../../src/shared/protocol/tokens.js';
 import { messageOf } from '../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { decodeText, isObject } from './input.js';

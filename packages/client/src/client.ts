@@ -1,5 +1,5 @@
-import type { Erased, Holder, Restored } from '../../../src/api/answers.js';
-import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/api/schemas.js';
+import type { Erased, Holder, Restored } from '../../../src/shared/protocol/answers.js';
+import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/shared/protocol/schemas.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { schedule } from './jobs/schedule.js';
 import type { JobWork, ScheduleOptions } from './jobs/schedule-options.js';

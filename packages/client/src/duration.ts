@@ -1,4 +1,4 @@
-import { durationMs as read } from '../../../src/lib/duration.js';
+import { durationMs as read } from '../../../src/shared/lib/duration.js';
 
 /** Milliseconds of a time such as `30s`. @throws TypeError that names what has no unit. */
 export function durationMs(name: string, text: string): number {

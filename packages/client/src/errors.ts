@@ -1,4 +1,4 @@
-import type { ProblemCode } from '../../../src/api/problems.js';
+import type { ProblemCode } from '../../../src/shared/protocol/problems.js';
 
 /**
  * Why a request failed: a code of the server (`docs/reference/errors.md`), or one of these.

@@ -1,4 +1,4 @@
-import type { FolderPage, Item } from '../../../src/api/answers.js';
+import type { FolderPage, Item } from '../../../src/shared/protocol/answers.js';
 
 /** Stands for all keys that begin with `prefix`, which ends with the delimiter. */
 export interface Folder {

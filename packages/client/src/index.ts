@@ -69,8 +69,8 @@ export type {
   PastChange,
   Restored,
   Written,
-} from '../../../src/api/answers.js';
-export type { ProblemCode } from '../../../src/api/problems.js';
+} from '../../../src/shared/protocol/answers.js';
+export type { ProblemCode } from '../../../src/shared/protocol/problems.js';
 export type {
   Cluster,
   ClusterWarnings,
@@ -79,14 +79,14 @@ export type {
   NodeStatus,
   QuotaUsage,
   Recovery,
-} from '../../../src/api/cluster.js';
+} from '../../../src/shared/protocol/cluster.js';
 export type {
   AttachedSchema,
   JsonSchema,
   SchemaReport,
   SchemaScope,
   SchemaViolation,
-} from '../../../src/api/schemas.js';
+} from '../../../src/shared/protocol/schemas.js';
 export type {
   AuthStatus,
   CreatedToken,
@@ -95,4 +95,4 @@ export type {
   TokenInfo,
   TokenList,
   TokenRule,
-} from '../../../src/api/tokens.js';
+} from '../../../src/shared/protocol/tokens.js';

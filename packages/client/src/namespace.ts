@@ -1,4 +1,4 @@
-import type { FolderPage, Holder } from '../../../src/api/answers.js';
+import type { FolderPage, Holder } from '../../../src/shared/protocol/answers.js';
 import { requireText } from './check-options.js';
 import { RaftdbError } from './errors.js';
 import type { OperationResult, Transaction, TransactionAnswer } from './transactions.js';

@@ -1,4 +1,4 @@
-import type { BatchResult } from '../../../src/api/batches.js';
+import type { BatchResult } from '../../../src/shared/protocol/batches.js';
 import { depthOf, exactJson } from './exact-json.js';
 import type { JsonFormat } from './json-format.js';
 import type { Operation } from './requests/call.js';

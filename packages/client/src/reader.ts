@@ -7,7 +7,7 @@ import type {
   LockStatus,
   Page,
   PastChange,
-} from '../../../src/api/answers.js';
+} from '../../../src/shared/protocol/answers.js';
 import { callNames, checkOptions, requireText } from './check-options.js';
 import { hasCode } from './errors.js';
 import { exactJson, unquoted } from './exact-json.js';

@@ -1,4 +1,4 @@
-import type { Item } from '../../../src/api/answers.js';
+import type { Item } from '../../../src/shared/protocol/answers.js';
 import type { WriteTargets } from './requests/call.js';
 
 /** A condition on one key, or on the holder of a lock. */

@@ -1,4 +1,4 @@
-import type { Deleted, Incremented, Written } from '../../../src/api/answers.js';
+import type { Deleted, Incremented, Written } from '../../../src/shared/protocol/answers.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { hasCode, RaftdbError } from './errors.js';
 import type { JsonFormat } from './json-format.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { raftdbDialect } from '../load/requests.js';
 import type { Dialect } from '../load/requests.js';
 import { entryOf, get, KEYS, put } from '../load/workloads.js';

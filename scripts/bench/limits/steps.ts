@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { BackupReader } from '../../../src/backup/backup-reader.js';
+import { BackupReader } from '../../../src/backup-format/backup-reader.js';
 import { newKeyFile } from '../key-file.js';
 import { keyOf } from '../load/workloads.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';

@@ -1,4 +1,4 @@
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import type { BenchRequest, Dialect } from './requests.js';
 
 /** Of the requests that are made before a block. */

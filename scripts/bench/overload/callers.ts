@@ -1,5 +1,5 @@
 import type { RaftdbClient, RaftdbError } from '../../../packages/client/src/index.js';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { Client } from '../load/clients.js';
 import { rawRequest } from '../load/requests.js';
 import type { BenchRequest } from '../load/requests.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RaftdbClient } from '../../../packages/client/src/index.js';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { projectFolder } from '../../../test/support/cluster/build.js';
 import { Failpoints } from '../../../test/support/cluster/failpoints.js';
 import { builtClient } from '../built-client.js';

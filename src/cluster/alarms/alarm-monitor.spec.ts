@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { Settings } from '../../config/table/settings.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';

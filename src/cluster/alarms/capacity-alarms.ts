@@ -1,6 +1,6 @@
 import { logLimits } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { sizeText } from '../../lib/size-text.js';
+import { sizeText } from '../../shared/lib/size-text.js';
 
 /**
  * The fraction of `logBytesMax` that raises `LOG_FULL`. It is slightly below the limit for bulk writes: a write that

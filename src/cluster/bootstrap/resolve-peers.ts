@@ -1,5 +1,5 @@
 import { lookup, resolveSrv } from 'node:dns/promises';
-import { formatAddress, parseAddress } from '../../lib/address.js';
+import { formatAddress, parseAddress } from '../../shared/lib/address.js';
 
 /** The part of `node:dns/promises` that is used. */
 export interface Resolver {

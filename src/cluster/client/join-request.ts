@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { expiryText, logTimeIn, unknownExpiry } from '../../api/expiry.js';
+import { expiryText, logTimeIn, unknownExpiry } from '../../shared/protocol/expiry.js';
 import { joinedSchema } from '../dto/members.dto.js';
 import { forLog, parseBody, problemSchema, sendRequest } from './member-request.js';
 import type { MemberRequest, MemberResponse } from './member-request.js';

@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { z } from 'zod';
-import type { Visitor } from '../../api/tokens.js';
+import type { Visitor } from '../../shared/protocol/tokens.js';
 import { NodeSecrets } from '../../services/auth/node-secrets.js';
-import { certificateFault, isValidityFault } from '../../tls/certificate-fault.js';
-import { NodeTls } from '../../tls/node-tls.js';
+import { certificateFault, isValidityFault } from '../../platform/tls/certificate-fault.js';
+import { NodeTls } from '../../platform/tls/node-tls.js';
 import { peerReportSchema } from '../dto/bootstrap.dto.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { membershipViewSchema, memberStatusSchema, warningReportSchema } from '../dto/member-views.dto.js';

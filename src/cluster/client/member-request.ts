@@ -2,11 +2,11 @@ import { request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { z } from 'zod';
-import { expiryHeader } from '../../api/expiry.js';
-import { socketLookup } from '../../dns/name-resolver.js';
-import { oneLine } from '../../lib/one-line.js';
+import { expiryHeader } from '../../shared/protocol/expiry.js';
+import { socketLookup } from '../../shared/io/name-resolver.js';
+import { oneLine } from '../../shared/lib/one-line.js';
 import { levelMax } from '../../state-machine/index.js';
-import type { NodeTls } from '../../tls/node-tls.js';
+import type { NodeTls } from '../../platform/tls/node-tls.js';
 import { abortAfter } from './abort-after.js';
 
 /** Limits the size of a response. A list of members is far shorter. */

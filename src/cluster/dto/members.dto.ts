@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { MembershipOutcome } from '../../consensus/raft.service.js';
-import { isDialable, parseAddress } from '../../lib/address.js';
-import { nodeIdPattern } from '../../lib/node-id.js';
+import { isDialable, parseAddress } from '../../shared/lib/address.js';
+import { nodeIdPattern } from '../../shared/rules/node-id.js';
 
 const address = z
   .string()

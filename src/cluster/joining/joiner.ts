@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Backoff } from '../../lib/backoff.js';
-import type { ThrottledLogger } from '../../lib/throttled-logger.js';
+import { Backoff } from '../../shared/lib/backoff.js';
+import type { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
 import type { JoiningNode } from '../client/join-request.js';
 import type { MemberClient } from '../client/member-client.js';
 import { resolvePeers } from '../bootstrap/resolve-peers.js';

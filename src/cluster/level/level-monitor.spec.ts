@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { gatewayOver } from '../../../test/support/gateway.js';
-import type { Settings } from '../../config/table/settings.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';

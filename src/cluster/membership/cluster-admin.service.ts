@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { Leader } from '../../api/cluster.js';
+import type { Leader } from '../../shared/protocol/cluster.js';
 import { LeadershipNotTransferredError, OutdatedChangeError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { Access } from '../../services/auth/access.js';

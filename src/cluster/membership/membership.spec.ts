@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { SingleNodeRaft } from '../../../test/support/consensus/single-node-raft.js';
 import { instanceOf, member } from '../../../test/support/raft/raft-builders.js';
-import type { Settings } from '../../config/table/settings.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { Access } from '../../services/auth/access.js';
 import { AuditLog } from '../../services/auth/audit-log.js';

@@ -1,12 +1,12 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { readMountedFile } from '../../files/mounted-files.js';
-import { ThrottledLogger } from '../../lib/throttled-logger.js';
-import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
+import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
+import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { nextRecoveryStep, parseTicket } from './recovery-ticket.js';
 import { RecoveryStatusService } from './recovery-status.service.js';
 

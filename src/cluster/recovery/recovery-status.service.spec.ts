@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { SingleNodeRaft } from '../../../test/support/consensus/single-node-raft.js';
 import { member } from '../../../test/support/raft/raft-builders.js';
-import type { Settings } from '../../config/table/settings.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { MemberClient } from '../client/member-client.js';

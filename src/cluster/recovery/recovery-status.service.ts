@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { shownPhase } from '../../consensus/reports/raft-status.js';
@@ -18,7 +18,7 @@ const patienceTimeouts = 2;
 
 /**
  * Reports which members survive, and on which of them to run `raftd recover`. That command is in
- * commands/recover-data.ts, and consensus/start/recovery.ts plans its change to the log.
+ * raftd/subcommands/recover-data.ts, and consensus/start/recovery.ts plans its change to the log.
  */
 @Injectable()
 export class RecoveryStatusService {

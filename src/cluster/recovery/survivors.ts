@@ -1,7 +1,7 @@
 import { exclusionWords } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { isLaterEpoch } from '../../lib/cluster-epoch.js';
-import { counted } from '../../lib/counted.js';
+import { isLaterEpoch } from '../../shared/rules/cluster-epoch.js';
+import { counted } from '../../shared/lib/counted.js';
 import type { MemberStatus } from '../dto/member-views.dto.js';
 import { formatTicket } from './recovery-ticket.js';
 import type { RecoveryView } from './recovery.dto.js';

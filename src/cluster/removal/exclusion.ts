@@ -1,5 +1,5 @@
 import type { Exclusion } from '../../consensus/reports/raft-status.js';
-import { isLaterEpoch } from '../../lib/cluster-epoch.js';
+import { isLaterEpoch } from '../../shared/rules/cluster-epoch.js';
 import type { MembershipView } from '../dto/member-views.dto.js';
 
 /** The node that asks, and the index of the last change of the members that it knows. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import type { Settings } from '../../config/table/settings.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { MembersFile } from './members-file.js';
 
 let folder: string;

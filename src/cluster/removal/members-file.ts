@@ -1,13 +1,13 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
-import { readMountedFile } from '../../files/mounted-files.js';
-import { counted } from '../../lib/counted.js';
-import { oneLine } from '../../lib/one-line.js';
-import { parseOrdinalName } from '../../lib/ordinal-name.js';
-import { ThrottledLogger } from '../../lib/throttled-logger.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
+import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { counted } from '../../shared/lib/counted.js';
+import { oneLine } from '../../shared/lib/one-line.js';
+import { parseOrdinalName } from '../../shared/rules/ordinal-name.js';
+import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { isSurplus, parseMemberCount } from './surplus-members.js';
 
 /** Milliseconds between two reads of the file: there is no event when a mounted ConfigMap is replaced. */

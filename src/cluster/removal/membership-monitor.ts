@@ -1,11 +1,11 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { Exclusion, RaftStatus } from '../../consensus/reports/raft-status.js';
-import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
+import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { MemberClient } from '../client/member-client.js';
 import type { MembershipView } from '../dto/member-views.dto.js';
 import { exclusionIn, leaderAddressIn } from './exclusion.js';

@@ -1,5 +1,5 @@
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
-import { parseOrdinalName } from '../../lib/ordinal-name.js';
+import { parseOrdinalName } from '../../shared/rules/ordinal-name.js';
 
 /** More members than this are a mistake in the file. */
 export const MEMBER_COUNT_MAX = 99;

@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { AuthStatus, Visitor } from '../../api/tokens.js';
+import type { AuthStatus, Visitor } from '../../shared/protocol/tokens.js';
 import { MemberClient } from '../client/member-client.js';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { UnauthorizedClients } from '../../services/auth/unauthorized-clients.js';
 import { KeyValueStore } from '../../state-machine/index.js';

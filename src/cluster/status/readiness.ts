@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { z } from 'zod';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
-import { counted } from '../../lib/counted.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
+import { counted } from '../../shared/lib/counted.js';
 import { MembersFile } from '../removal/members-file.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../consensus/reports/raft-status.js';

@@ -1,5 +1,5 @@
-import { clockSkewMsMax, describeSkew } from '../../api/clock-skew.js';
-import type { Warning } from '../../api/cluster.js';
+import { clockSkewMsMax, describeSkew } from '../../shared/protocol/clock-skew.js';
+import type { Warning } from '../../shared/protocol/cluster.js';
 
 export interface MemberClock {
   readonly member: string;

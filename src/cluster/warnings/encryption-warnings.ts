@@ -1,4 +1,4 @@
-import type { MemberProtection, Warning } from '../../api/cluster.js';
+import type { MemberProtection, Warning } from '../../shared/protocol/cluster.js';
 
 /** Each member has all data, so one that is not encrypted defeats the keys of the others. */
 export function encryptionWarnings(members: readonly MemberProtection[]): Warning[] {

@@ -1,5 +1,5 @@
 import { expect, it, jest } from '@jest/globals';
-import { NodeTls } from '../../tls/node-tls.js';
+import { NodeTls } from '../../platform/tls/node-tls.js';
 import { ExpiredTokenSweeper } from './expired-token-sweeper.js';
 import { WarningService } from './warning.service.js';
 

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { WarningService } from './warning.service.js';

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
-import { clockSkewMsMax } from '../../api/clock-skew.js';
-import type { ClusterWarnings, StorageProtection, Warning } from '../../api/cluster.js';
+import { clockSkewMsMax } from '../../shared/protocol/clock-skew.js';
+import type { ClusterWarnings, StorageProtection, Warning } from '../../shared/protocol/cluster.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { nameResolver } from '../../dns/name-resolver.js';
+import { nameResolver } from '../../shared/io/name-resolver.js';
 import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
-import { NodeTls } from '../../tls/node-tls.js';
+import { NodeTls } from '../../platform/tls/node-tls.js';
 import { MemberClient } from '../client/member-client.js';
 import { clockWarnings } from './clock-warnings.js';
 import { encryptionWarnings } from './encryption-warnings.js';

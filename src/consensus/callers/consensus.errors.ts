@@ -1,5 +1,5 @@
 import type { RemovalRefusal } from '../../raft/index.js';
-import { replaceAdvice } from '../../lib/replace-advice.js';
+import { replaceAdvice } from '../../shared/rules/replace-advice.js';
 
 /** A request to consensus that did not succeed. `retryable`: the same request can succeed later. */
 export abstract class ConsensusError extends Error {

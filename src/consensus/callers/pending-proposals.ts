@@ -1,4 +1,4 @@
-import { SequenceMap } from '../../lib/sequence-map.js';
+import { SequenceMap } from '../../shared/lib/sequence-map.js';
 import type {
   Entry,
   LogIndex,

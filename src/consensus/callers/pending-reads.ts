@@ -1,4 +1,4 @@
-import { SequenceMap } from '../../lib/sequence-map.js';
+import { SequenceMap } from '../../shared/lib/sequence-map.js';
 import type { LogIndex, ReadConfirmation, ReadOutcome } from '../../raft/index.js';
 import { NoLeaderError, OverloadedError, ReadTimeoutError, ShuttingDownError } from './consensus.errors.js';
 import type { Caller } from './pending-proposals.js';

@@ -1,5 +1,5 @@
-import type { Metrics } from '../../metrics/metrics.js';
-import type { HistogramSeries } from '../../metrics/histogram.js';
+import type { Metrics } from '../../platform/metrics/metrics.js';
+import type { HistogramSeries } from '../../platform/metrics/histogram.js';
 import type { ConsensusError } from './consensus.errors.js';
 import type { Caller } from './pending-proposals.js';
 import type { ReadConfirmation } from '../../raft/index.js';

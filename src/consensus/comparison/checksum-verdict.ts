@@ -1,4 +1,4 @@
-import type { DivergedMember } from '../../ports/member-messages.js';
+import type { DivergedMember } from '../ports/member-messages.js';
 import type { Configuration, InstanceId, NodeId } from '../../raft/index.js';
 
 /** The answer of a member; `checksum` null: it no longer had the state at that index. */

@@ -1,4 +1,4 @@
-import type { Divergence } from '../../ports/member-messages.js';
+import type { Divergence } from '../ports/member-messages.js';
 import type { LogIndex } from '../../raft/index.js';
 import { CorruptStateError } from '../callers/consensus.errors.js';
 

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { Divergence } from '../../ports/member-messages.js';
+import type { Divergence } from '../ports/member-messages.js';
 import type { NodeId } from '../../raft/index.js';
 import { coreConfig, instanceOf, members } from '../../../test/support/raft/raft-builders.js';
 import type { ChecksumAnswer } from './checksum-verdict.js';

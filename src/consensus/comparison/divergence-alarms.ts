@@ -1,4 +1,4 @@
-import type { ComparisonFindings, Divergence } from '../../ports/member-messages.js';
+import type { ComparisonFindings, Divergence } from '../ports/member-messages.js';
 import type { LogIndex, NodeId, RaftCore } from '../../raft/index.js';
 import type { ChecksumAnswer } from './checksum-verdict.js';
 import type { LoopEffects } from '../contract/loop-effects.js';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { LoopCluster } from '../../../test/support/consensus/loop-cluster.js';
 import type { LoopNode } from '../../../test/support/consensus/loop-cluster.js';
 import { instanceOf, members, message } from '../../../test/support/raft/raft-builders.js';
-import type { Divergence, PeerMessage, PeerMessageType } from '../../ports/member-messages.js';
+import type { Divergence, PeerMessage, PeerMessageType } from '../ports/member-messages.js';
 import type { NodeId } from '../../raft/index.js';
 import { CorruptStateError } from '../callers/consensus.errors.js';
 

@@ -1,9 +1,4 @@
-import type {
-  CompareState,
-  CompareStateResponse,
-  ComparisonMessage,
-  StateDiverged,
-} from '../../ports/member-messages.js';
+import type { CompareState, CompareStateResponse, ComparisonMessage, StateDiverged } from '../ports/member-messages.js';
 import type { LogIndex, NodeId, RaftCore, Term } from '../../raft/index.js';
 import type { Applier } from '../contract/applier.js';
 import { judgeChecksums } from './checksum-verdict.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { command, noop, snapshotMetadata } from '../../../test/support/raft/raft-builders.js';
 import { TextStateMachine } from '../../../test/support/consensus/text-state-machine.js';
-import type { StateRestore } from '../../ports/state-machine.port.js';
+import type { StateRestore } from '../ports/state-machine.port.js';
 import { Applier } from './applier.js';
 import { PendingProposals } from '../callers/pending-proposals.js';
 import { PendingReads } from '../callers/pending-reads.js';

@@ -1,5 +1,5 @@
-import { Steps } from '../../lib/steps.js';
-import type { StateMachine, StateRestore } from '../../ports/state-machine.port.js';
+import { Steps } from '../../shared/lib/steps.js';
+import type { StateMachine, StateRestore } from '../ports/state-machine.port.js';
 import type { Entry, LogIndex, SnapshotMetadata, Term } from '../../raft/index.js';
 import { decodeConfiguration, entryBytes } from '../../raft/index.js';
 import type { PendingProposals } from '../callers/pending-proposals.js';

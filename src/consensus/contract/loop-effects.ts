@@ -1,6 +1,6 @@
-import type { LogWrite } from '../../ports/log-store.port.js';
-import type { Divergence, PeerMessage } from '../../ports/member-messages.js';
-import type { SnapshotPieces } from '../../ports/state-machine.port.js';
+import type { LogWrite } from '../ports/log-store.port.js';
+import type { Divergence, PeerMessage } from '../ports/member-messages.js';
+import type { SnapshotPieces } from '../ports/state-machine.port.js';
 import type { LogIndex, NodeId, SnapshotMetadata, SnapshotTask, StatusChange } from '../../raft/index.js';
 
 /** A snapshot that is about to be taken: its position in the log, and the state at that position. */

@@ -1,5 +1,5 @@
-import type { StateRestore } from '../../ports/state-machine.port.js';
-import type { PeerMessage } from '../../ports/member-messages.js';
+import type { StateRestore } from '../ports/state-machine.port.js';
+import type { PeerMessage } from '../ports/member-messages.js';
 import type { LogIndex, NodeId, SilentMember, SnapshotMetadata, Term } from '../../raft/index.js';
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { LogWrite } from '../../ports/log-store.port.js';
+import type { LogWrite } from '../ports/log-store.port.js';
 import type { CoreWrite, Entry, HardState, Message } from '../../raft/index.js';
 import { LogWriter } from './log-writer.js';
 

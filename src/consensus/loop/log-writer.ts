@@ -1,5 +1,5 @@
-import { assert } from '../../lib/assert.js';
-import type { LogWrite } from '../../ports/log-store.port.js';
+import { assert } from '../../shared/lib/assert.js';
+import type { LogWrite } from '../ports/log-store.port.js';
 import type { CoreWrite, Entry, HardState, Message } from '../../raft/index.js';
 import { entryBytes } from '../../raft/index.js';
 

@@ -1,7 +1,7 @@
 import { uptime } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { Injectable } from '@nestjs/common';
-import { Clock } from '../../ports/clock.port.js';
+import { Clock } from '../ports/clock.port.js';
 
 /**
  * The clock of a node: it goes forward whatever happens to the calendar, and while the machine is suspended. A leader that wakes up must

@@ -1,4 +1,4 @@
-import type { PeerMessage } from '../../ports/member-messages.js';
+import type { PeerMessage } from '../ports/member-messages.js';
 import { logLimits } from '../../raft/index.js';
 import type { RaftCore } from '../../raft/index.js';
 

@@ -1,7 +1,7 @@
 import { expect, jest, it } from '@jest/globals';
 import { LoopCluster } from '../../../test/support/consensus/loop-cluster.js';
 import { members } from '../../../test/support/raft/raft-builders.js';
-import { Steps } from '../../lib/steps.js';
+import { Steps } from '../../shared/lib/steps.js';
 
 // The leader takes a number that is lower than one it has seen for a copy that came late, and says nothing.
 it('a follower hands on a change of the members and a later write in the same turn, and both are carried out', () => {

@@ -1,5 +1,5 @@
-import type { PeerMessage } from '../../ports/member-messages.js';
-import type { StateMachine } from '../../ports/state-machine.port.js';
+import type { PeerMessage } from '../ports/member-messages.js';
+import type { StateMachine } from '../ports/state-machine.port.js';
 import type { LogIndex, RaftCore, ReadConfirmation } from '../../raft/index.js';
 import { Applier } from '../contract/applier.js';
 import type { TermStart } from '../contract/applier.js';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../ports/clock.port.js';
-import { Scheduler } from '../../ports/scheduler.port.js';
-import type { StepKind } from '../../ports/scheduler.port.js';
+import type { Clock } from '../ports/clock.port.js';
+import { Scheduler } from '../ports/scheduler.port.js';
+import type { StepKind } from '../ports/scheduler.port.js';
 
 /** No further step begins in a turn of the event loop once its steps have taken this long, or are this many. */
 const slice = { ms: 10, steps: 64 } as const;

@@ -1,4 +1,4 @@
-import type { Clock } from '../../ports/clock.port.js';
+import type { Clock } from '../ports/clock.port.js';
 
 /** Turns elapsed monotonic time into ticks, so that a process that was suspended learns it before it acts. */
 export class Ticker {

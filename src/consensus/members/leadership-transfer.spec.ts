@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { LoopCluster } from '../../../test/support/consensus/loop-cluster.js';
 import { members, message } from '../../../test/support/raft/raft-builders.js';
-import type { LeadershipTransferRequest } from '../../ports/member-messages.js';
+import type { LeadershipTransferRequest } from '../ports/member-messages.js';
 
 let cluster: LoopCluster;
 

@@ -1,4 +1,4 @@
-import type { LeadershipTransferRequest } from '../../ports/member-messages.js';
+import type { LeadershipTransferRequest } from '../ports/member-messages.js';
 import type { NodeId, RaftCore } from '../../raft/index.js';
 import type { MemberMessenger } from './member-messenger.js';
 

@@ -1,4 +1,4 @@
-import type { MemberMessage } from '../../ports/member-messages.js';
+import type { MemberMessage } from '../ports/member-messages.js';
 import type { Envelope, RaftCore } from '../../raft/index.js';
 import type { LoopEffects } from '../contract/loop-effects.js';
 

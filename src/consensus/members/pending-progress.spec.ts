@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { leadingNode } from '../../../test/support/consensus/leading-node.js';
 import { durableState, electionTicks, members, message } from '../../../test/support/raft/raft-builders.js';
 import { TestNode } from '../../../test/support/raft/raft-node.js';
-import type { MemberProgress, PeerMessage } from '../../ports/member-messages.js';
+import type { MemberProgress, PeerMessage } from '../ports/member-messages.js';
 import { MemberMessenger } from './member-messenger.js';
 import { PendingProgress } from './pending-progress.js';
 

@@ -1,4 +1,4 @@
-import type { Metrics } from '../../metrics/metrics.js';
+import type { Metrics } from '../../platform/metrics/metrics.js';
 import { unknownInstance } from '../../raft/index.js';
 import type { Configuration, Member, RoleReason, StatusChange } from '../../raft/index.js';
 

@@ -1,8 +1,8 @@
 export { logLimits, unknownInstance } from '../../raft/index.js';
-export type { Divergence, MemberProgress } from '../../ports/member-messages.js';
+export type { Divergence, MemberProgress } from '../ports/member-messages.js';
 export type { Configuration, MembershipChange, RemovalRefusal } from '../../raft/index.js';
-import type { NodePhase } from '../../lifecycle/node-lifecycle.js';
-import type { ComparisonFindings, MemberProgress } from '../../ports/member-messages.js';
+import type { NodePhase } from '../../platform/lifecycle/node-lifecycle.js';
+import type { ComparisonFindings, MemberProgress } from '../ports/member-messages.js';
 import type { Configuration, LogIndex, NodeId, Role, Term } from '../../raft/index.js';
 
 /** The phase as other nodes and people read it: `storageUnavailable` is called `recovering` there. */

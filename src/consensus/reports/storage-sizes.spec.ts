@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { Deferred } from '../../lib/deferred.js';
-import { Clock } from '../../ports/clock.port.js';
-import { FreeSpace } from '../../ports/free-space.port.js';
-import { StoredSize } from '../../ports/stored-size.port.js';
+import { Deferred } from '../../shared/lib/deferred.js';
+import { Clock } from '../ports/clock.port.js';
+import { FreeSpace } from '../ports/free-space.port.js';
+import { StoredSize } from '../ports/stored-size.port.js';
 import type { StorageSizes } from './storage-sizes.js';
 import { StorageCheck } from './storage-sizes.js';
 

@@ -1,6 +1,6 @@
-import type { Clock } from '../../ports/clock.port.js';
-import type { FreeSpace } from '../../ports/free-space.port.js';
-import type { StoredSize } from '../../ports/stored-size.port.js';
+import type { Clock } from '../ports/clock.port.js';
+import type { FreeSpace } from '../ports/free-space.port.js';
+import type { StoredSize } from '../ports/stored-size.port.js';
 import { withinTime } from '../callers/within-time.js';
 
 /** How much space the data of this node take and how much is free; null if unknown. */

@@ -1,6 +1,6 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import type { VerificationStep } from '../../ports/snapshot-store.port.js';
-import type { StateMachine, StateRestore } from '../../ports/state-machine.port.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { VerificationStep } from '../ports/snapshot-store.port.js';
+import type { StateMachine, StateRestore } from '../ports/state-machine.port.js';
 import type { LogIndex, SnapshotMetadata } from '../../raft/index.js';
 
 /** What was restored so far of the snapshot at `index`. */

@@ -1,6 +1,6 @@
-import type { FreeSpace } from '../../ports/free-space.port.js';
-import type { TransientError } from '../../ports/outage.js';
-import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
+import type { FreeSpace } from '../ports/free-space.port.js';
+import type { TransientError } from '../ports/outage.js';
+import type { SnapshotStore } from '../ports/snapshot-store.port.js';
 
 /** Chunks of a snapshot between two checks of the free space. */
 const chunksPerCheck = 16;

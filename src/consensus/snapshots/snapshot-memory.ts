@@ -1,5 +1,5 @@
-import { budgetOf } from '../../config/table/memory-budget.js';
-import type { StateSize } from '../../ports/state-machine.port.js';
+import { budgetOf } from '../../platform/config/table/memory-budget.js';
+import type { StateSize } from '../ports/state-machine.port.js';
 
 /** Worst-case ratio of size in memory to size in a snapshot, reached with the smallest keys. */
 const expansionMax = 6;

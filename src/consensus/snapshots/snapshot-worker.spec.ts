@@ -3,14 +3,14 @@ import { Logger } from '@nestjs/common';
 import { SimStateMachine } from '../../../test/tools/simulation/sim-state-machine.js';
 import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
 import type { InMemoryStores } from '../../../test/support/storage/in-memory-stores.js';
-import { Deferred } from '../../lib/deferred.js';
-import { FreeSpace } from '../../ports/free-space.port.js';
+import { Deferred } from '../../shared/lib/deferred.js';
+import { FreeSpace } from '../ports/free-space.port.js';
 import { Configuration } from '../../raft/index.js';
 import type { SnapshotMetadata } from '../../raft/index.js';
 import { idempotencyLimits } from '../../state-machine/index.js';
 import { StorageError } from '../../storage/errors/storage.errors.js';
 import type { RaftInput } from '../contract/raft-input.js';
-import { Metrics } from '../../metrics/metrics.js';
+import { Metrics } from '../../platform/metrics/metrics.js';
 import { SliceScheduler } from '../loop/slice-scheduler.js';
 import { SnapshotWorker } from './snapshot-worker.js';
 

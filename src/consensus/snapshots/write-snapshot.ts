@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import { ByteWriter } from '../../lib/bytes.js';
-import type { Scheduler } from '../../ports/scheduler.port.js';
-import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
+import { ByteWriter } from '../../shared/lib/bytes.js';
+import type { Scheduler } from '../ports/scheduler.port.js';
+import type { SnapshotStore } from '../ports/snapshot-store.port.js';
 import type { SnapshotMetadata } from '../../raft/index.js';
 import type { SnapshotPlan } from '../contract/loop-effects.js';
 

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import type { LogWrite } from '../../ports/log-store.port.js';
+import type { LogWrite } from '../ports/log-store.port.js';
 import { Configuration, encodeConfiguration } from '../../raft/index.js';
 import type { DurableState, Entry, HardState } from '../../raft/index.js';
 

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { encodeText, NewerFormatError } from '../../lib/bytes.js';
+import { encodeText, NewerFormatError } from '../../shared/lib/bytes.js';
 import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
-import { assert, at } from '../../lib/assert.js';
-import { SnapshotStore } from '../../ports/snapshot-store.port.js';
-import type { VerificationStep } from '../../ports/snapshot-store.port.js';
+import { assert, at } from '../../shared/lib/assert.js';
+import { SnapshotStore } from '../ports/snapshot-store.port.js';
+import type { VerificationStep } from '../ports/snapshot-store.port.js';
 import { Configuration } from '../../raft/index.js';
 import type { LogIndex, SnapshotMetadata } from '../../raft/index.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../state-machine/index.js';

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import type { LogStore, StoredIdentity } from '../../ports/log-store.port.js';
-import { ignoreVerification } from '../../ports/snapshot-store.port.js';
-import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
-import type { StateMachine } from '../../ports/state-machine.port.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
+import type { LogStore, StoredIdentity } from '../ports/log-store.port.js';
+import { ignoreVerification } from '../ports/snapshot-store.port.js';
+import type { SnapshotStore } from '../ports/snapshot-store.port.js';
+import type { StateMachine } from '../ports/state-machine.port.js';
 import type { DurableState, LogIndex, NodeId, SnapshotMetadata } from '../../raft/index.js';
 import { emptyHardState } from '../../raft/index.js';
 import { CorruptStateError, damagedData } from '../callers/consensus.errors.js';

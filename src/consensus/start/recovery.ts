@@ -1,4 +1,4 @@
-import type { LogWrite } from '../../ports/log-store.port.js';
+import type { LogWrite } from '../ports/log-store.port.js';
 import { Configuration, encodeConfiguration, RaftLog, unknownInstance } from '../../raft/index.js';
 import type { Entry, Member, NodeId } from '../../raft/index.js';
 import { RescueRefusedError } from '../callers/consensus.errors.js';

@@ -27,7 +27,7 @@
  *   and lock waits, and `NodeSupervisor` closes what is left after `--shutdown-timeout-ms`.
  */
 import type { Socket } from 'node:net';
-import { SMALL_BODY_BYTES } from './byte-budget.js';
+import { SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
 import { KernelSocket } from './kernel-sockets.js';
 import { ResponseBuffer } from './response-buffer.js';
 import type { ResponseBufferOwner } from './response-buffer.js';

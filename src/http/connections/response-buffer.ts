@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from './byte-budget.js';
-import type { ByteBudget, Transfer, Waiter } from './byte-budget.js';
+import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
+import type { ByteBudget, Transfer, Waiter } from '../../shared/io/byte-budget.js';
 import type { KernelSocket } from './kernel-sockets.js';
 
 /** While the response budget is full, a connection is paused once more than this many bytes may be undelivered. */

@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { hostname } from 'node:os';
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { bindAddress, parseBind } from '../../lib/address.js';
+import { bindAddress, parseBind } from '../../shared/lib/address.js';
 import { Problem } from '../../services/context/problem.js';
 
 /** Bounds the cache of accepted `Host` headers. */

@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
-import type { Scheduler } from '../../ports/scheduler.port.js';
+import type { Scheduler } from '../../consensus/ports/scheduler.port.js';
 import { Problem } from '../../services/context/problem.js';
-import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import type { ByteBudget, Transfer, Waiter } from '../connections/byte-budget.js';
+import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
+import type { ByteBudget, Transfer, Waiter } from '../../shared/io/byte-budget.js';
 
 /** What a paused connection holds in this process and in the kernel, in bytes. */
 const PAUSED_CONNECTION_BYTES = 256 * 1024;

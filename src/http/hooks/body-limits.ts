@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest, preParsingHookHandler, RouteOptions } from 'fastify';
-import type { Settings } from '../../config/table/settings.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { queueMsMax } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
-import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import { isContinueExpected } from '../../api/framing.js';
+import { SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
+import { isContinueExpected } from '../../shared/protocol/framing.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import { timeoutMsOf } from '../requests/api-request.js';
 import { ArrivingBody } from './arriving-body.js';

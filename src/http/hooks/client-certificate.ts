@@ -2,7 +2,7 @@ import { TLSSocket } from 'node:tls';
 import type { FastifyRequest } from 'fastify';
 import { Problem } from '../../services/context/problem.js';
 import { timeRefusal } from '../../services/context/time-refusal.js';
-import { certificateFault, isValidityFault } from '../../tls/certificate-fault.js';
+import { certificateFault, isValidityFault } from '../../platform/tls/certificate-fault.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import type { RequestHook } from './request-hook.js';
 

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { EVERY_SITE } from '../../config/values/origins.js';
+import { EVERY_SITE } from '../../platform/config/values/origins.js';
 import { isWrite } from '../requests/api-request.js';
 import { HttpResponse } from '../responses/http-response.js';
 import type { HeaderList } from '../responses/http-response.js';

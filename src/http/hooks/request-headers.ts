@@ -1,5 +1,5 @@
 import { Problem } from '../../services/context/problem.js';
-import { framingFaultOf } from '../../api/framing.js';
+import { framingFaultOf } from '../../shared/protocol/framing.js';
 import { hideContentType } from './content-types.js';
 import { refuseCrossSiteWrite } from './csrf.js';
 import type { RequestHead } from './csrf.js';

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import type { Metrics } from '../../metrics/metrics.js';
+import type { Metrics } from '../../platform/metrics/metrics.js';
 
 /** The label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';

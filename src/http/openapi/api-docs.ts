@@ -1,7 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
-import { TIMEOUT_MS_MAX } from '../../lib/duration.js';
+import { TIMEOUT_MS_MAX } from '../../shared/lib/duration.js';
 import { QueryParameter } from '../requests/query-parameter.decorator.js';
 import type { ParameterSchema } from '../requests/query-parameter.decorator.js';
 import { schemaRef } from './named-schemas.js';

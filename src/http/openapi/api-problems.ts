@@ -1,7 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiResponse } from '@nestjs/swagger';
-import { problemKinds } from '../../api/problem-kinds.js';
-import type { ProblemCode } from '../../api/problems.js';
+import { problemKinds } from '../../shared/protocol/problem-kinds.js';
+import type { ProblemCode } from '../../shared/protocol/problems.js';
 import { headersOf, requestIdHeader } from './api-docs.js';
 import type { ResponseHeaders } from './api-docs.js';
 import { schemaRef } from './named-schemas.js';

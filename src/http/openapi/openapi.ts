@@ -1,8 +1,8 @@
 import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import type { OpenAPIObject, ParameterObject, ReferenceObject } from '@nestjs/swagger';
-import type { Settings } from '../../config/table/settings.js';
-import { programVersion } from '../../config/reading/program-version.js';
+import type { Settings } from '../../platform/config/table/settings.js';
+import { programVersion } from '../../platform/config/reading/program-version.js';
 import { indentJson } from '../responses/pretty-json.js';
 import { foldDetails, foldStyles } from './explorer-folds.js';
 import { pollWatches, resolveOnePath, showBodiesAsSent } from './explorer-plugin.js';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { limitNames } from '../../config/values/client-overrides.js';
+import { limitNames } from '../../platform/config/values/client-overrides.js';
 
 export const violationSchema = z
   .object({

@@ -2,7 +2,7 @@ import { createParamDecorator } from '@nestjs/common';
 import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import type { z } from 'zod';
-import { decodeText } from '../../lib/bytes.js';
+import { decodeText } from '../../shared/lib/bytes.js';
 import { Problem } from '../../services/context/problem.js';
 import { textBodyOf } from './api-request.js';
 

@@ -1,5 +1,5 @@
-import type { ProblemCode } from '../../api/problems.js';
-import { parseWaitMs, TIMEOUT_MS_MAX } from '../../lib/duration.js';
+import type { ProblemCode } from '../../shared/protocol/problems.js';
+import { parseWaitMs, TIMEOUT_MS_MAX } from '../../shared/lib/duration.js';
 import { Problem } from '../../services/context/problem.js';
 
 /** A text without these needs no decoding. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseNetworks } from '../../config/values/networks.js';
+import { parseNetworks } from '../../platform/config/values/networks.js';
 import { TrustedProxies } from './trusted-proxies.js';
 
 const proxies = new TrustedProxies(['10.0.0.0/24', 'FD00::1']);

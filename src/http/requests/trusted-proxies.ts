@@ -1,5 +1,5 @@
 import { BlockList } from 'node:net';
-import { canonicalIp, networkOf, unmapped } from '../../config/values/networks.js';
+import { canonicalIp, networkOf, unmapped } from '../../platform/config/values/networks.js';
 
 /** Most entries of `X-Forwarded-For` that are read. */
 const HOPS_MAX = 16;

@@ -4,7 +4,7 @@ import type { Deadline } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
 import { joinBody, lengthOf, Postponed } from './http-response.js';
 import type { BodyText } from './http-response.js';
-import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
+import { SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
 import { Connection } from '../connections/connection.js';
 
 /** Only for requests that have had no effect. */

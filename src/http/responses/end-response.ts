@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { BodyText } from './http-response.js';
-import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
+import { SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
 
 /** Responses that are complete, but not yet passed to the kernel. */
 const corked: ServerResponse[] = [];

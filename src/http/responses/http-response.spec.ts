@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import { joinBody } from './http-response.js';
 import type { BodyText } from './http-response.js';
 

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
-import { decodeText } from '../../lib/bytes.js';
+import { decodeText } from '../../shared/lib/bytes.js';
 
 /**
  * Names and values of headers, alternating, as `writeHead` takes them. A list is many times faster here than an object.

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify';
-import { decodeText } from '../../lib/bytes.js';
+import { decodeText } from '../../shared/lib/bytes.js';
 import { HttpResponse, isBodyText } from './http-response.js';
 
 /** Longer bodies, in characters or bytes, are not indented: that would delay all other requests. */

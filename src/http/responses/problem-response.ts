@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
-import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../api/problem-kinds.js';
-import type { ProblemCode } from '../../api/problems.js';
+import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../shared/protocol/problem-kinds.js';
+import type { ProblemCode } from '../../shared/protocol/problems.js';
 import type { Problem } from '../../services/context/problem.js';
 import { HttpResponse } from './http-response.js';
 import { HttpProblem } from './problem.js';

@@ -2,7 +2,7 @@ import type { ArgumentsHost } from '@nestjs/common';
 import { Logger } from '@nestjs/common';
 import type { HttpAdapterHost } from '@nestjs/core';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { InvariantViolation } from '../../lib/assert.js';
+import { InvariantViolation } from '../../shared/lib/assert.js';
 import type { HttpResponse } from './http-response.js';
 import { ProblemFilter } from './problem.filter.js';
 

@@ -1,4 +1,4 @@
-import type { ProblemCode } from '../../api/problems.js';
+import type { ProblemCode } from '../../shared/protocol/problems.js';
 import { Problem } from '../../services/context/problem.js';
 import type { HeaderList } from './http-response.js';
 

@@ -6,7 +6,7 @@ import { isBodyText, Postponed, ResumableResponse } from './http-response.js';
 import type { HttpResponse, BodyText, BodyWriter, HeaderList } from './http-response.js';
 import { endResponse } from './end-response.js';
 import { eventSourceResponse } from './event-source-response.js';
-import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
+import { SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
 import { Connection } from '../connections/connection.js';
 import { noCapacityProblem, reserveCapacity, whenCapacity } from './backpressure.js';
 import { problemResponse } from './problem-response.js';

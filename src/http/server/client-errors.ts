@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
-import { PROBLEM_CONTENT_TYPE, problemKinds } from '../../api/problem-kinds.js';
+import { PROBLEM_CONTENT_TYPE, problemKinds } from '../../shared/protocol/problem-kinds.js';
 import { Problem } from '../../services/context/problem.js';
 import { pendingResponseOf } from '../connections/node-internals.js';
 import { problemBody } from '../responses/problem-response.js';

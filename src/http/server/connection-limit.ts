@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { ThrottledLogger } from '../../lib/throttled-logger.js';
+import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
 import { Problem } from '../../services/context/problem.js';
 import { connectionsAllowed, readLimits } from './open-files.js';
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import type { ByteBudget } from '../connections/byte-budget.js';
+import type { ByteBudget } from '../../shared/io/byte-budget.js';
 import { SHORT_QUEUE_MAX } from '../connections/connection.js';
 import type { Connection } from '../connections/connection.js';
 import { closeUnparsed } from '../connections/node-internals.js';

@@ -1,5 +1,5 @@
-import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import type { ByteBudget } from '../connections/byte-budget.js';
+import { SMALL_BODY_BYTES } from '../../shared/io/byte-budget.js';
+import type { ByteBudget } from '../../shared/io/byte-budget.js';
 import type { Connection } from '../connections/connection.js';
 import { readSendQueues } from '../connections/kernel-sockets.js';
 import type { ResponseBufferOwner } from '../connections/response-buffer.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { RaftState } from '../state/raft-state.js';
 import { abandonForwardedReads, abandonLeaderReads } from '../replication/serve-reads.js';
 import { appendNoop, recordCommitted } from '../replication/leader-log.js';

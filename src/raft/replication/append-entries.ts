@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { AppendEntries, Heartbeat } from '../state/messages.js';
 import type { RaftState } from '../state/raft-state.js';
 import type { Entry, LogIndex, NodeId, Term } from '../state/types.js';

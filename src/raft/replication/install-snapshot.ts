@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { InstallSnapshot } from '../state/messages.js';
 import type { RaftState, ReceivingSnapshot } from '../state/raft-state.js';
 import type { SnapshotMetadata } from '../state/snapshot-metadata.js';

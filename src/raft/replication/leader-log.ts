@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { Configuration } from '../state/configuration.js';
 import { encodeConfiguration } from '../state/configuration.js';
 import { releaseEarlyReads } from './serve-reads.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { RaftState } from '../state/raft-state.js';
 import type { InstanceId, LogIndex, NodeId } from '../state/types.js';
 import { Progress } from '../state/progress.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { Proposal } from './messages.js';
 import type { LogIndex, NodeId, Term } from './types.js';
 

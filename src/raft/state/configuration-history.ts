@@ -1,4 +1,4 @@
-import { assert, at } from '../../lib/assert.js';
+import { assert, at } from '../../shared/lib/assert.js';
 import type { LogIndex } from './types.js';
 import type { Configuration } from './configuration.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { MalformedBytesError, encodeText } from '../../lib/bytes.js';
+import { MalformedBytesError, encodeText } from '../../shared/lib/bytes.js';
 import { Configuration, decodeConfiguration, encodeConfiguration } from './configuration.js';
 import type { Member } from './configuration.js';
 

@@ -1,5 +1,5 @@
-import { assert } from '../../lib/assert.js';
-import { MalformedBytesError, decodeText, encodeText } from '../../lib/bytes.js';
+import { assert } from '../../shared/lib/assert.js';
+import { MalformedBytesError, decodeText, encodeText } from '../../shared/lib/bytes.js';
 import { quorumSize } from './majority-quorum.js';
 import type { InstanceId, NodeId } from './types.js';
 

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { InstanceId, NodeId } from './types.js';
 
 /** The parameters of one core. Times are ticks of `tickMs` milliseconds. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ByteWriter, MalformedBytesError } from '../../lib/bytes.js';
+import { ByteWriter, MalformedBytesError } from '../../shared/lib/bytes.js';
 import type { Entry } from './types.js';
 import { decodeEntries, encodeEntries, entryFormatVersion, writeEntriesBlock } from './entry-codec.js';
 

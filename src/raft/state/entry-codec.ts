@@ -1,5 +1,5 @@
-import { assert, at } from '../../lib/assert.js';
-import { ByteReader, ByteWriter, MalformedBytesError, textBytes } from '../../lib/bytes.js';
+import { assert, at } from '../../shared/lib/assert.js';
+import { ByteReader, ByteWriter, MalformedBytesError, textBytes } from '../../shared/lib/bytes.js';
 import type { Entry, EntryKind } from './types.js';
 
 /** Version of the encoding below; a reader rejects any other. */

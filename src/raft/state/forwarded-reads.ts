@@ -1,4 +1,4 @@
-import { textHash } from '../../lib/text-hash.js';
+import { textHash } from '../../shared/lib/text-hash.js';
 import type { CoreConfig } from './core-config.js';
 import type { ReadConfirmation } from './messages.js';
 

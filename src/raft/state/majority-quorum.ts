@@ -1,4 +1,4 @@
-import { at } from '../../lib/assert.js';
+import { at } from '../../shared/lib/assert.js';
 import type { NodeId } from './types.js';
 
 /** The smallest number of voters that is a majority of `voterCount`. */

@@ -1,4 +1,4 @@
-import { assert, at } from '../../lib/assert.js';
+import { assert, at } from '../../shared/lib/assert.js';
 import type { Entry, LogIndex, Term } from './types.js';
 import { entryBytes } from './entry-codec.js';
 

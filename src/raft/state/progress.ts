@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { SnapshotMetadata } from './snapshot-metadata.js';
 import type { InstanceId, LogIndex } from './types.js';
 import { Inflights } from './inflights.js';

@@ -1,4 +1,4 @@
-import { assert, at } from '../../lib/assert.js';
+import { assert, at } from '../../shared/lib/assert.js';
 import { Configuration, decodeConfiguration } from './configuration.js';
 import { ConfigurationHistory } from './configuration-history.js';
 import type { SnapshotMetadata } from './snapshot-metadata.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../lib/random.js';
+import type { Random } from '../../shared/lib/random.js';
 import { BulkWindow } from './bulk-window.js';
 import type { CoreConfig } from './core-config.js';
 import { RaftLog } from './raft-log.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { LogIndex } from './types.js';
 
 interface OutstandingWrite {

@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
-import { jwtTimeRefusals } from '../../api/jwt-times.js';
+import { jwtTimeRefusals } from '../../shared/protocol/jwt-times.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { AccessRefusal, RequiredPermission } from '../../state-machine/index.js';
 import type { Caller, Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
-import { isUnexpired } from '../../api/stored-tokens.js';
+import { isUnexpired } from '../../shared/protocol/stored-tokens.js';
 import { BoundTokens } from './bound-tokens.js';
 import { UnauthorizedClients } from './unauthorized-clients.js';
 

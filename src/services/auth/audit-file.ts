@@ -1,7 +1,7 @@
 import type { BigIntStats } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { FileQueue } from '../../files/file-queue.js';
+import { FileQueue } from '../../shared/io/file-queue.js';
 
 /** Lines that wait for the disk, in bytes. More are dropped, so that no write waits for the log. */
 const waitingBytesMax = 4 * 1024 * 1024;

@@ -1,10 +1,10 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
-import { ThrottledLogger } from '../../lib/throttled-logger.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
+import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import type { Caller } from '../context/request-context.js';
 import { AuditFile } from './audit-file.js';
 

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
@@ -10,7 +10,7 @@ import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
 import { Access, accessProblem } from './access.js';
 import { AuditLog } from './audit-log.js';
-import { isUnexpired } from '../../api/stored-tokens.js';
+import { isUnexpired } from '../../shared/protocol/stored-tokens.js';
 import { isSecretOf, joinId } from './credentials.js';
 import type { Credentials } from './credentials.js';
 import { FailedAttempts } from './failed-attempts.js';

@@ -1,4 +1,4 @@
-import { byPrecedence, isUnexpired } from '../../api/stored-tokens.js';
+import { byPrecedence, isUnexpired } from '../../shared/protocol/stored-tokens.js';
 import type { Binding, Token, TokenTable } from '../../state-machine/index.js';
 import { identityName } from '../jwt/identity.js';
 import type { Identity } from '../jwt/identity.js';

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { Visitor } from '../../api/tokens.js';
+import type { Visitor } from '../../shared/protocol/tokens.js';
 
 /** Maximum number of recorded clients. The least recently seen one is evicted first. */
 const clientsMax = 200;

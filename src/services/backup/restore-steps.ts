@@ -1,8 +1,8 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import { counted } from '../../lib/counted.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import { counted } from '../../shared/lib/counted.js';
 import type { RestoreCommand, RestoreRefusal } from '../../state-machine/index.js';
-import type { BackupHeader } from '../../backup/backup-file.js';
-import { BackupReader } from '../../backup/backup-reader.js';
+import type { BackupHeader } from '../../backup-format/backup-file.js';
+import { BackupReader } from '../../backup-format/backup-reader.js';
 
 /** A step that leaves the active keys unchanged. */
 export type StagingStep = Exclude<RestoreCommand, { step: 'commit' }>;

@@ -1,4 +1,4 @@
-import { unknownExpiry } from '../../api/expiry.js';
+import { unknownExpiry } from '../../shared/protocol/expiry.js';
 import { Problem } from './problem.js';
 
 /** The deadline and the scope within which a request may take effect (ADR 36). */

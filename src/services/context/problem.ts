@@ -1,4 +1,4 @@
-import type { ProblemCode } from '../../api/problems.js';
+import type { ProblemCode } from '../../shared/protocol/problems.js';
 
 /** What a problem carries besides its code and its detail. */
 export interface ProblemExtras {

@@ -1,5 +1,5 @@
-import type { LogTime } from '../../api/expiry.js';
-import { retentionMarginMs } from '../../api/retries.js';
+import type { LogTime } from '../../shared/protocol/expiry.js';
+import { retentionMarginMs } from '../../shared/protocol/retries.js';
 import type { Expiry } from './expiry.js';
 import type { Timeline } from './timeline.js';
 

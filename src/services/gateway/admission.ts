@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { bulkCostMax, smallWriteBytesMax, writeCost } from '../../lib/write-cost.js';
-import { Scheduler } from '../../ports/scheduler.port.js';
+import { bulkCostMax, smallWriteBytesMax, writeCost } from '../../shared/rules/write-cost.js';
+import { Scheduler } from '../../consensus/ports/scheduler.port.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { WriteBudget } from './write-budget.js';

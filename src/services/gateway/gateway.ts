@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import { budgetOf } from '../../config/table/memory-budget.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import { budgetOf } from '../../platform/config/table/memory-budget.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import { encodeCommand, handleResult, KeyValueStore, requiredPermissions } from '../../state-machine/index.js';

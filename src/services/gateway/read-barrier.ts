@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { OverloadedError, ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { ReadLevel } from '../../consensus/raft.service.js';
-import { Scheduler } from '../../ports/scheduler.port.js';
+import { Scheduler } from '../../consensus/ports/scheduler.port.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Deadline } from '../context/request-context.js';
 import type { RequestContext } from '../context/request-context.js';

@@ -1,4 +1,4 @@
-import { sizeText } from '../../lib/size-text.js';
+import { sizeText } from '../../shared/lib/size-text.js';
 import { handleResult, keysPerLeaseMax } from '../../state-machine/index.js';
 import type { CommandResult, ResultHandlers, KeyValueStore } from '../../state-machine/index.js';
 import { accessProblem } from '../auth/access.js';

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { ProbeResult } from '../../api/failover.js';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import type { ProbeResult } from '../../shared/protocol/failover.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress } from '../../consensus/reports/raft-status.js';
 import { levelMin, levelRefusal } from '../gateway/required-level.js';

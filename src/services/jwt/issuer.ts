@@ -2,10 +2,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import type { JWTVerifyGetKey } from 'jose';
-import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import type { IssuerSettings } from '../../platform/config/values/jwt-issuers.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
-import { oneLine } from '../../lib/one-line.js';
-import { withoutCredentials } from '../../process/proxy-options.js';
+import { oneLine } from '../../shared/lib/one-line.js';
+import { withoutCredentials } from '../../shared/io/proxy-options.js';
 import { baseOf, loadKeys } from './load-keys.js';
 import type { LoadedKeys } from './load-keys.js';
 

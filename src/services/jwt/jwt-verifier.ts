@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
-import { issuersOf } from '../../config/values/jwt-issuers.js';
-import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import { Metrics } from '../../metrics/metrics.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
+import { issuersOf } from '../../platform/config/values/jwt-issuers.js';
+import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
+import { Metrics } from '../../platform/metrics/metrics.js';
 import { Problem } from '../context/problem.js';
 import type { Identity } from './identity.js';
 import { Issuer } from './issuer.js';

@@ -1,12 +1,12 @@
 import type { JSONWebKeySet } from 'jose';
 import { z } from 'zod';
-import type { ProviderMetadata } from '../../api/tokens.js';
-import { isTrustworthy } from '../../config/values/jwt-issuers.js';
-import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
-import { decodeFileText, encodingFault } from '../../files/file-text.js';
-import { readMountedFile } from '../../files/mounted-files.js';
-import { requestJson } from '../../process/request-json.js';
-import { readServiceAccount } from '../../process/service-account.js';
+import type { ProviderMetadata } from '../../shared/protocol/tokens.js';
+import { isTrustworthy } from '../../platform/config/values/jwt-issuers.js';
+import type { IssuerSettings } from '../../platform/config/values/jwt-issuers.js';
+import { decodeFileText, encodingFault } from '../../shared/io/file-text.js';
+import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { requestJson } from '../../platform/process/request-json.js';
+import { readServiceAccount } from '../../platform/process/service-account.js';
 import { checkedKeySet } from './key-set.js';
 
 const endpoint = z.string().refine(isTrustworthy).optional().catch(undefined);

@@ -1,7 +1,7 @@
 import { decodeJwt, errors, jwtVerify } from 'jose';
 import type { JWTPayload, JWTVerifyGetKey } from 'jose';
-import { clockToleranceSeconds, jwtTimeRefusals } from '../../api/jwt-times.js';
-import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { clockToleranceSeconds, jwtTimeRefusals } from '../../shared/protocol/jwt-times.js';
+import type { IssuerSettings } from '../../platform/config/values/jwt-issuers.js';
 import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
 import { identityName } from './identity.js';

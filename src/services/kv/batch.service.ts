@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import { KeyValueStore, requiredPermissions, readBatchResults } from '../../state-machine/index.js';
 import type { BatchCommand, BatchResult, BatchWrite, Idempotency, Result } from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { Erased } from '../../api/answers.js';
+import type { Erased } from '../../shared/protocol/answers.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { Idempotency } from '../../state-machine/index.js';
 import { Problem } from '../context/problem.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { BatchWrite, IncrementRefusal, Operation } from '../../state-machine/index.js';
 import { Problem } from '../context/problem.js';
 

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { Count, DeletionPage, Incremented } from '../../api/answers.js';
-import { assert } from '../../lib/assert.js';
+import type { Count, DeletionPage, Incremented } from '../../shared/protocol/answers.js';
+import { assert } from '../../shared/lib/assert.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type {
   Condition,

@@ -1,4 +1,4 @@
-import { transactionReadBytesMax } from '../../lib/limits.js';
+import { transactionReadBytesMax } from '../../shared/rules/limits.js';
 import { jsonLength } from '../../state-machine/index.js';
 import type { KeyValueStore, Operation, Transaction } from '../../state-machine/index.js';
 

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { transactionReadBytesMax } from '../../lib/limits.js';
+import { transactionReadBytesMax } from '../../shared/rules/limits.js';
 import { KeyValueStore, operationsOf } from '../../state-machine/index.js';
 import type { IncrementRefusal, Result, Transaction } from '../../state-machine/index.js';
 import type { RequestContext } from '../context/request-context.js';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
 import { checkIntervalMs, ExpirySchedule } from './expiry-schedule.js';

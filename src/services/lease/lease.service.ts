@@ -1,5 +1,12 @@
 import { Injectable } from '@nestjs/common';
-import type { Deleted, Lease, LeaseDetails, LeasePage, LeaseStatus, ListedLease } from '../../api/answers.js';
+import type {
+  Deleted,
+  Lease,
+  LeaseDetails,
+  LeasePage,
+  LeaseStatus,
+  ListedLease,
+} from '../../shared/protocol/answers.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { Idempotency, Lease as StoredLease, LeaseId } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';

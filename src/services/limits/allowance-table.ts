@@ -1,4 +1,4 @@
-import type { ClientOverride } from '../../config/values/client-overrides.js';
+import type { ClientOverride } from '../../platform/config/values/client-overrides.js';
 import { Allowance } from './allowance.js';
 import type { Limits } from './allowance.js';
 

@@ -1,5 +1,5 @@
 import { TokenBucket } from 'limiter';
-import type { LimitName } from '../../config/values/client-overrides.js';
+import type { LimitName } from '../../platform/config/values/client-overrides.js';
 
 /** The limits of one client. 0: unlimited. */
 export type Limits = Readonly<Record<LimitName, number>>;

@@ -1,6 +1,6 @@
-import { limitNames } from '../../config/values/client-overrides.js';
-import type { LimitName } from '../../config/values/client-overrides.js';
-import type { Metrics } from '../../metrics/metrics.js';
+import { limitNames } from '../../platform/config/values/client-overrides.js';
+import type { LimitName } from '../../platform/config/values/client-overrides.js';
+import type { Metrics } from '../../platform/metrics/metrics.js';
 
 /** Most token names with series of their own, besides those with overrides. */
 export const labeledNamesMax = 100;

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
-import { clientOverrideOf } from '../../config/values/client-overrides.js';
-import type { LimitName } from '../../config/values/client-overrides.js';
-import { canonicalIp, unmapped } from '../../config/values/networks.js';
-import { Metrics } from '../../metrics/metrics.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
+import { clientOverrideOf } from '../../platform/config/values/client-overrides.js';
+import type { LimitName } from '../../platform/config/values/client-overrides.js';
+import { canonicalIp, unmapped } from '../../platform/config/values/networks.js';
+import { Metrics } from '../../platform/metrics/metrics.js';
 import { Access } from '../auth/access.js';
 import type { Caller } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';

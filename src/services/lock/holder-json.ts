@@ -1,5 +1,5 @@
-import type { Holder } from '../../api/answers.js';
-import { decodeText } from '../../lib/bytes.js';
+import type { Holder } from '../../shared/protocol/answers.js';
+import { decodeText } from '../../shared/lib/bytes.js';
 
 /** The holder of a lock as JSON. Its value keeps the text that was written. */
 export function holderJson(name: string, { fence, value }: Omit<Holder<Uint8Array>, 'name'>): string {

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { Lock } from '../../api/answers.js';
+import type { Lock } from '../../shared/protocol/answers.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { RequestContext } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';

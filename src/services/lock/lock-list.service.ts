@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { LockPage, LockStatus } from '../../api/answers.js';
+import type { LockPage, LockStatus } from '../../shared/protocol/answers.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { ListedLock, RangeRequest } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import type { Holder, Lock, Written } from '../../api/answers.js';
+import type { Holder, Lock, Written } from '../../shared/protocol/answers.js';
 import { KeyValueStore, leaseText, lockPermission } from '../../state-machine/index.js';
 import type { Fence, Idempotency, Result } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';

@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../state-machine/index.js';
 import type { Command, CommandResult } from '../../state-machine/index.js';
 import { WaitingRequests } from './waiting-requests.js';

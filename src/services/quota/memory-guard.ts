@@ -1,12 +1,12 @@
 import { getHeapStatistics } from 'node:v8';
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { SETTINGS } from '../../platform/config/config.module.js';
+import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { EventLoopMonitor } from '../../metrics/event-loop-monitor.js';
-import { collectGarbage, isMemoryPressure } from '../../process/memory.js';
-import { PooledPages } from '../../process/pooled-pages.js';
+import { EventLoopMonitor } from '../../platform/metrics/event-loop-monitor.js';
+import { collectGarbage, isMemoryPressure } from '../../platform/process/memory.js';
+import { PooledPages } from '../../platform/process/pooled-pages.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 
 /** Intervals between checks. An idle event loop allocates less in its interval than a busy one in its own. */

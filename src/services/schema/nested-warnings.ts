@@ -1,4 +1,4 @@
-import { oneLine } from '../../lib/one-line.js';
+import { oneLine } from '../../shared/lib/one-line.js';
 import { isObject, SchemaDocument, subschemasOf } from './schema-document.js';
 import type { Keywords } from './schema-document.js';
 

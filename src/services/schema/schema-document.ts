@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import { decodePointerSegment } from '../../api/json-pointer.js';
+import { decodePointerSegment } from '../../shared/protocol/json-pointer.js';
 
 export type Keywords = Record<string, unknown>;
 

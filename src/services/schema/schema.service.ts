@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
-import { isConcealed } from '../../api/concealed.js';
-import type { SchemaReport, SchemaScope } from '../../api/schemas.js';
-import { sizeText } from '../../lib/size-text.js';
+import { isConcealed } from '../../shared/protocol/concealed.js';
+import type { SchemaReport, SchemaScope } from '../../shared/protocol/schemas.js';
+import { sizeText } from '../../shared/lib/size-text.js';
 import { KeyValueStore, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
 import type { Idempotency, Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';

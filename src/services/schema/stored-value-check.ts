@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { SchemaReport, SchemaScope, SchemaViolation } from '../../api/schemas.js';
+import type { SchemaReport, SchemaScope, SchemaViolation } from '../../shared/protocol/schemas.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { RangeResult, Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { Metrics, tokenSeriesMax } from '../../metrics/metrics.js';
+import { Metrics, tokenSeriesMax } from '../../platform/metrics/metrics.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { Token } from '../../state-machine/index.js';
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
-import type { CreatedToken, TokenInfo, TokenList } from '../../api/tokens.js';
+import type { CreatedToken, TokenInfo, TokenList } from '../../shared/protocol/tokens.js';
 import { KeyValueStore, tokensMax } from '../../state-machine/index.js';
 import type { Binding, AuthCommand, AuthRefusal, Token } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
@@ -14,7 +14,7 @@ import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { levelMin } from '../gateway/required-level.js';
 import { JwtVerifier } from '../jwt/jwt-verifier.js';
-import { tokenInfo } from '../../api/stored-tokens.js';
+import { tokenInfo } from '../../shared/protocol/stored-tokens.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';
 
 const idBytes = 9;

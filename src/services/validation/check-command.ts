@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { SchemaViolation } from '../../api/schemas.js';
+import type { SchemaViolation } from '../../shared/protocol/schemas.js';
 import { incrementedKeys, writtenValues } from '../../state-machine/index.js';
 import type { Command, Idempotency, Schema, SchemaTable, WrittenValue } from '../../state-machine/index.js';
 import { Deadline } from '../context/request-context.js';

@@ -1,4 +1,4 @@
-import type { SchemaViolation } from '../../api/schemas.js';
+import type { SchemaViolation } from '../../shared/protocol/schemas.js';
 
 /** The draft of every stored schema. */
 export const dialect = 'https://json-schema.org/draft/2020-12/schema';

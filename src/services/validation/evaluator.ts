@@ -1,6 +1,6 @@
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import { urlPatternStart } from '../../api/schemas.js';
-import { oneLine } from '../../lib/one-line.js';
+import { urlPatternStart } from '../../shared/protocol/schemas.js';
+import { oneLine } from '../../shared/lib/one-line.js';
 import { compileSchema } from './compile-schema.js';
 import { checkedBytesMax, tooCostly } from './engine.js';
 import type { Candidate, Compilation, Verdict } from './engine.js';

@@ -1,4 +1,4 @@
-import type { Deferred } from '../../lib/deferred.js';
+import type { Deferred } from '../../shared/lib/deferred.js';
 import { tooCostly } from './engine.js';
 import type { Candidate, Compilation, Engine, Verdict } from './engine.js';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
 import { withinTime } from '../../consensus/callers/within-time.js';
-import { startThread } from '../../process/start-thread.js';
+import { startThread } from '../../platform/process/start-thread.js';
 import type { Candidate, Compilation, Engine, EngineRequest, Verdict } from './engine.js';
 
 const checkMsMax = 1000;

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import { Deadline } from '../context/request-context.js';
 import { inlineEngine } from './inline-engine.js';
 import { Validator } from './validator.js';

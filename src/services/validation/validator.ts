@@ -1,9 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
-import type { SchemaViolation } from '../../api/schemas.js';
+import type { SchemaViolation } from '../../shared/protocol/schemas.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
-import { decodeText } from '../../lib/bytes.js';
-import { Deferred } from '../../lib/deferred.js';
+import { decodeText } from '../../shared/lib/bytes.js';
+import { Deferred } from '../../shared/lib/deferred.js';
 import type { Schema, Value } from '../../state-machine/index.js';
 import type { Deadline } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';

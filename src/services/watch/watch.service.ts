@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
-import { Periodic } from '../../lifecycle/periodic-task.js';
-import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import { Scheduler } from '../../ports/scheduler.port.js';
+import { Periodic } from '../../platform/lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
+import { Scheduler } from '../../consensus/ports/scheduler.port.js';
 import { KeyValueStore, lockPermission } from '../../state-machine/index.js';
 import type { RequiredPermission } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';

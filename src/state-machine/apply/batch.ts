@@ -1,4 +1,4 @@
-import { ByteWriter } from '../../lib/bytes.js';
+import { ByteWriter } from '../../shared/lib/bytes.js';
 import { batchResultBytesMax, writeBatchResult } from '../commands/batch-results.js';
 import type { BatchResult } from '../commands/batch-results.js';
 import type { BatchWrite } from '../commands/commands.js';

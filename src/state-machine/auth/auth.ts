@@ -1,4 +1,4 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import type { Actor, CommandEnvelope } from '../commands/commands.js';
 import {
   checkedRenewalLevel,

@@ -1,4 +1,4 @@
-import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
+import { coveringPrefix, widestPrefixes } from '../../shared/lib/sorted-strings.js';
 import type { Access, KeyScope, RequiredPermission, Rule } from '../commands/auth-commands.js';
 import { EntryHasher } from '../tables/state-checksum.js';
 

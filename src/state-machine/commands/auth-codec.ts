@@ -1,6 +1,6 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import { validateKey, validatePrefix } from '../../lib/keys.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
+import { validateKey, validatePrefix } from '../../shared/rules/keys.js';
 import { rulesPerTokenMax, tokenIdLengthMax } from './auth-commands.js';
 import type { Access, Binding, AuthCommand, Rule, Token } from './auth-commands.js';
 import { requireValid } from './value-codec.js';

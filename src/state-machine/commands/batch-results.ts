@@ -1,5 +1,5 @@
-import { ByteReader, MalformedBytesError } from '../../lib/bytes.js';
-import type { ByteWriter } from '../../lib/bytes.js';
+import { ByteReader, MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { ByteWriter } from '../../shared/lib/bytes.js';
 import type { IncrementCommand, PutCommand } from './commands.js';
 import type { GrowthResultOf, Result } from './result-handlers.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ByteWriter, encodeText, MalformedBytesError } from '../../lib/bytes.js';
+import { ByteWriter, encodeText, MalformedBytesError } from '../../shared/lib/bytes.js';
 import { decodeCommand, encodeCommand } from './command-codec.js';
 import { freesSpace } from './command-priority.js';
 import type { CommandEnvelope, Condition, RestoreCommand } from './commands.js';

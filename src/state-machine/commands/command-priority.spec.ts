@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import { KeyValueStore } from '../key-value-store.js';
 import { decodeCommand, encodeCommand } from './command-codec.js';
 import { bulkCostOf, freesSpace, isUrgent, remedyOf } from './command-priority.js';

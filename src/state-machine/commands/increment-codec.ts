@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { readOptionalLifetime, writeOptionalLifetime } from './lease-codec.js';
 import { isKept } from './lifetimes.js';
 import type { Increment } from './transactions.js';

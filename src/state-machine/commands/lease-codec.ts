@@ -1,5 +1,5 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
 import { isKept, ttlMsMax, ttlMsMin } from './lifetimes.js';
 import type { LeaseCommand } from './commands.js';
 import type { LeaseId, Lifetime, PutLifetime } from './lifetimes.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 
 /** Number of a lease: at least 1, chosen at random by the node that was asked. */
 export type LeaseId = number;

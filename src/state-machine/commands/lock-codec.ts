@@ -1,8 +1,8 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
 import type { LockCommand, QueueEntryId } from './commands.js';
 import { checkedTtl, readLeaseId } from './lease-codec.js';
-import { validateLockName } from '../../lib/keys.js';
+import { validateLockName } from '../../shared/rules/keys.js';
 import { readValue, requireValid } from './value-codec.js';
 
 export const lockStepBytes = { acquire: 1, renew: 2, leave: 3, release: 4, lastAcquire: 5 } as const;

@@ -1,5 +1,5 @@
-import { NewerFormatError } from '../../lib/bytes.js';
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import { NewerFormatError } from '../../shared/lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import type { MemberCapacity, QuotaCommand } from './commands.js';
 
 const stepBytes = { announce: 1, forget: 2, expire: 3 } as const;

@@ -1,5 +1,5 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
 import { restoreIdLengthMax } from './commands.js';
 import type { RestoreCommand } from './commands.js';
 import { readSchemas, writeSchemas } from './schema-codec.js';

@@ -1,5 +1,5 @@
-import { decodeText, MalformedBytesError, NewerFormatError, textBytes } from '../../lib/bytes.js';
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import { decodeText, MalformedBytesError, NewerFormatError, textBytes } from '../../shared/lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import type { KeyScope } from './auth-commands.js';
 import { schemaBytesMax, schemasBytesMax, schemasMax } from './schemas.js';
 import type { Schema, SchemaCheck, SchemaCommand } from './schemas.js';

@@ -1,9 +1,9 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
 import { readIncrement, writeIncrement } from './increment-codec.js';
 import { readLifetime, readOptionalLifetime, writeLifetime, writeOptionalLifetime } from './lease-codec.js';
 import { conflictOf } from './transaction-conflicts.js';
-import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../lib/limits.js';
+import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../shared/rules/limits.js';
 import type { Operation, Transaction, TransactionCondition } from './transactions.js';
 import { readBytesValue, readKey, readPrefix, readValue } from './value-codec.js';
 

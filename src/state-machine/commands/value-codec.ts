@@ -1,10 +1,10 @@
-import { decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../lib/bytes.js';
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { arePlainWithin, PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
-import type { Entries, KeyValue } from '../../lib/packed-entries.js';
-import { valueBytesMax } from '../../lib/limits.js';
-import { keyBytesMax, validateKey, validatePrefix } from '../../lib/keys.js';
-import type { KeyCheck } from '../../lib/keys.js';
+import { decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../shared/lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { arePlainWithin, PackedEntries, unpackedEntriesMax } from '../../shared/lib/packed-entries.js';
+import type { Entries, KeyValue } from '../../shared/lib/packed-entries.js';
+import { valueBytesMax } from '../../shared/rules/limits.js';
+import { keyBytesMax, validateKey, validatePrefix } from '../../shared/rules/keys.js';
+import type { KeyCheck } from '../../shared/rules/keys.js';
 
 /** Bytes of the length before a key or a value. */
 const lengthBytes = 4;

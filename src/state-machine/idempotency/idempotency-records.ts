@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import type { RememberedResult } from '../commands/results.js';
 import { isFingerprint, isRememberedKey } from '../commands/visible-ascii.js';
 import { requireIntact } from '../tables/snapshot-records.js';

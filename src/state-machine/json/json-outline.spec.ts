@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeText, encodeText } from '../../lib/bytes.js';
+import { decodeText, encodeText } from '../../shared/lib/bytes.js';
 import { scanOutline } from './json-outline.js';
 import type { JsonPart } from './json-outline.js';
 

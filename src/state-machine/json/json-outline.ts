@@ -1,6 +1,6 @@
-import { JsonCursor } from '../../lib/json/json-cursor.js';
-import { closeBrace, comma, decodeString, faultOf, openBrace } from '../../lib/json/json-scanner.js';
-import type { JsonFault, JsonScanOptions } from '../../lib/json/json-scanner.js';
+import { JsonCursor } from '../../shared/lib/json/json-cursor.js';
+import { closeBrace, comma, decodeString, faultOf, openBrace } from '../../shared/lib/json/json-scanner.js';
+import type { JsonFault, JsonScanOptions } from '../../shared/lib/json/json-scanner.js';
 
 const openBracket = 0x5b;
 const closeBracket = 0x5d;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import { JsonMatcher } from './same-json.js';
 
 const same = (left: string, right: string): boolean => new JsonMatcher(encodeText(left)).matches(encodeText(right));

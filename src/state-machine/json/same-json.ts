@@ -1,6 +1,6 @@
-import { equalBytes, MalformedBytesError } from '../../lib/bytes.js';
-import { JsonCursor } from '../../lib/json/json-cursor.js';
-import { decodeString } from '../../lib/json/json-scanner.js';
+import { equalBytes, MalformedBytesError } from '../../shared/lib/bytes.js';
+import { JsonCursor } from '../../shared/lib/json/json-cursor.js';
+import { decodeString } from '../../shared/lib/json/json-scanner.js';
 
 const quote = 0x22;
 

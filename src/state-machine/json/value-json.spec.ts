@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decodeText } from '../../lib/bytes.js';
+import { decodeText } from '../../shared/lib/bytes.js';
 import { jsonLength, valueJson } from './value-json.js';
 
 test.each([0, 1, 2, 3, 4, 5, 766, 767, 768])('%i bytes are a string in standard base64', (length) => {

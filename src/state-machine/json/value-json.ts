@@ -1,4 +1,4 @@
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import type { Value } from '../commands/values.js';
 
 /* The only place where a stored value becomes JSON. The results of transactions contain this text, so it is replicated. */

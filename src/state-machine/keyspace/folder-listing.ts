@@ -1,4 +1,4 @@
-import { textBytes } from '../../lib/bytes.js';
+import { textBytes } from '../../shared/lib/bytes.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
 import { jsonLength } from '../json/value-json.js';
 import { endOfPrefix, fromOrderedForm, successorOf, toOrderedForm } from './records/key-order.js';

@@ -1,4 +1,4 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { historyLevel, versionsLevel } from '../commands/levels.js';
 import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';

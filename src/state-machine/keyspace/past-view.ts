@@ -1,4 +1,4 @@
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText } from '../../shared/lib/bytes.js';
 import type { StoredValue } from '../commands/results.js';
 import { compareUnits, SortedTree } from '../tables/sorted-tree.js';
 import { listFolder } from './folder-listing.js';

@@ -1,4 +1,4 @@
-import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
+import { coveringPrefix, widestPrefixes } from '../../shared/lib/sorted-strings.js';
 import type { StoredValue } from '../commands/results.js';
 import type { KeyWrite } from '../commands/transactions.js';
 import { compareUnits } from '../tables/sorted-tree.js';

@@ -1,4 +1,4 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
 import { requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import type { Hash64 } from '../tables/state-checksum.js';

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../lib/bytes.js';
+import { equalBytes } from '../../shared/lib/bytes.js';
 import { conditionsOf } from '../commands/transactions.js';
 import type { Transaction, TransactionCondition, ValueCondition } from '../commands/transactions.js';
 import type { Value } from '../commands/values.js';

@@ -1,5 +1,5 @@
-import { sizesOf } from '../../lib/packed-entries.js';
-import type { Entries } from '../../lib/packed-entries.js';
+import { sizesOf } from '../../shared/lib/packed-entries.js';
+import type { Entries } from '../../shared/lib/packed-entries.js';
 import type { Auth } from '../auth/auth.js';
 import type { DeleteCommand, IncrementCommand, PutCommand, TransactionCommand } from '../commands/commands.js';
 import { keysPerLeaseMax } from '../commands/lifetimes.js';

@@ -1,4 +1,4 @@
-import { decodeText, encodeText } from '../../lib/bytes.js';
+import { decodeText, encodeText } from '../../shared/lib/bytes.js';
 import type { IncrementRefusal } from '../commands/result-handlers.js';
 import { conditionsOf } from '../commands/transactions.js';
 import type { Increment, KeyWrite, Transaction } from '../commands/transactions.js';

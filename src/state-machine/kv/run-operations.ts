@@ -1,9 +1,9 @@
-import { ByteWriter } from '../../lib/bytes.js';
+import { ByteWriter } from '../../shared/lib/bytes.js';
 import { readLifetimeLevel } from '../commands/levels.js';
 import { shownLifetime } from '../commands/lifetimes.js';
 import type { PutLifetime } from '../commands/lifetimes.js';
 import type { RangeItem } from '../commands/results.js';
-import { transactionReadBytesMax } from '../../lib/limits.js';
+import { transactionReadBytesMax } from '../../shared/rules/limits.js';
 import type { Operation } from '../commands/transactions.js';
 import { itemJson, lifetimeJson } from '../json/item-json.js';
 import type { PendingView } from '../keyspace/index.js';

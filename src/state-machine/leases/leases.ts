@@ -1,4 +1,4 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import type { LeaseCommand } from '../commands/commands.js';
 import { batchLimitsLevel, checkedRenewalLevel, leaseLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';

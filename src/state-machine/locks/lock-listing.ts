@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { Keyspace } from '../keyspace/index.js';
 import type { Lease } from '../leases/lease-table.js';
 import type { Leases } from '../leases/leases.js';

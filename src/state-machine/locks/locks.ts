@@ -1,6 +1,6 @@
-import { assert } from '../../lib/assert.js';
-import { textBytes } from '../../lib/bytes.js';
-import type { ByteReader } from '../../lib/bytes.js';
+import { assert } from '../../shared/lib/assert.js';
+import { textBytes } from '../../shared/lib/bytes.js';
+import type { ByteReader } from '../../shared/lib/bytes.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
 import type { Fence, LockCommand, QueueEntryId } from '../commands/commands.js';
 import { strictRenewalLevel, lockReleaseLevel } from '../commands/levels.js';

@@ -1,4 +1,4 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { leaseLevel, lockAttemptsLevel, authLevel } from '../commands/levels.js';
 import { requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';

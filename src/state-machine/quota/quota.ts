@@ -1,4 +1,4 @@
-import type { ByteReader } from '../../lib/bytes.js';
+import type { ByteReader } from '../../shared/lib/bytes.js';
 import type { MemberCapacity, QuotaCommand } from '../commands/commands.js';
 import { quotaLevel } from '../commands/levels.js';
 import { readCapacity, writeCapacity } from '../commands/quota-codec.js';

@@ -1,4 +1,4 @@
-import type { ByteReader } from '../../lib/bytes.js';
+import type { ByteReader } from '../../shared/lib/bytes.js';
 import { stagingPatienceMs } from '../commands/commands.js';
 import type { RestoreCommand } from '../commands/commands.js';
 import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handlers.js';

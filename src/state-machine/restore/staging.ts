@@ -1,4 +1,4 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { isRestoreId } from '../commands/restore-codec.js';
 import type { StagedKeys } from '../keyspace/index.js';
 import { requireIntact } from '../tables/snapshot-records.js';

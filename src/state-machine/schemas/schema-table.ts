@@ -1,4 +1,4 @@
-import { coveringPrefix, floorIndex, widestPrefixes } from '../../lib/sorted-strings.js';
+import { coveringPrefix, floorIndex, widestPrefixes } from '../../shared/lib/sorted-strings.js';
 import type { Command } from '../commands/commands.js';
 import type { KeyScope } from '../commands/auth-commands.js';
 import { schemaBytes } from '../commands/schema-codec.js';

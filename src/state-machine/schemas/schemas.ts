@@ -1,4 +1,4 @@
-import type { ByteReader } from '../../lib/bytes.js';
+import type { ByteReader } from '../../shared/lib/bytes.js';
 import type { CommandEnvelope } from '../commands/commands.js';
 import type { GrowthResultOf, Result } from '../commands/result-handlers.js';
 import { readSchemas, writeSchemas } from '../commands/schema-codec.js';

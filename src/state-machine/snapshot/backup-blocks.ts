@@ -1,11 +1,11 @@
-import { ByteReader, ByteWriter, encodeText, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
+import { ByteReader, ByteWriter, encodeText, MalformedBytesError, requireUtf8 } from '../../shared/lib/bytes.js';
 import { bytesLevel } from '../commands/levels.js';
 import { readSchemas, writeSchemas } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
-import { valueBytesMax, valueDepthMax } from '../../lib/limits.js';
-import { scanValue } from '../../lib/json/json-scanner.js';
+import { valueBytesMax, valueDepthMax } from '../../shared/rules/limits.js';
+import { scanValue } from '../../shared/lib/json/json-scanner.js';
 import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
-import { keyBytesMax } from '../../lib/keys.js';
+import { keyBytesMax } from '../../shared/rules/keys.js';
 import type { FrozenKeys } from '../keyspace/index.js';
 
 /** A block ends with the record that makes it this long, in bytes. */

@@ -1,6 +1,6 @@
-import { at } from '../../lib/assert.js';
-import { ByteReader, MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import { PieceCollector } from '../../lib/piece-collector.js';
+import { at } from '../../shared/lib/assert.js';
+import { ByteReader, MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
+import { PieceCollector } from '../../shared/lib/piece-collector.js';
 import {
   snapshotFormats,
   snapshotMagic,

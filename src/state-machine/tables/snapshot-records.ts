@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import type { ByteWriter } from '../../lib/bytes.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { ByteWriter } from '../../shared/lib/bytes.js';
 
 /** The records of one kind in a snapshot. Later commands do not change them. */
 export interface SnapshotRecords<Item = unknown> {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { at } from '../../lib/assert.js';
-import { MalformedBytesError, encodeText } from '../../lib/bytes.js';
-import { Random } from '../../lib/random.js';
+import { at } from '../../shared/lib/assert.js';
+import { MalformedBytesError, encodeText } from '../../shared/lib/bytes.js';
+import { Random } from '../../shared/lib/random.js';
 import { Checksum, EntryHasher } from './state-checksum.js';
 import type { Hash64 } from './state-checksum.js';
 

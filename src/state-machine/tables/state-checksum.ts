@@ -1,4 +1,4 @@
-import { decodeTextAt } from '../../lib/bytes.js';
+import { decodeTextAt } from '../../shared/lib/bytes.js';
 
 const TWO_TO_32 = 0x1_0000_0000;
 

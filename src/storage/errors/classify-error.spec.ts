@@ -2,8 +2,8 @@ import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { describe, expect, it } from '@jest/globals';
 import { QueryFailedError } from 'typeorm';
-import { InvariantViolation } from '../../lib/assert.js';
-import { MalformedBytesError } from '../../lib/bytes.js';
+import { InvariantViolation } from '../../shared/lib/assert.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
 import { toStorageError } from './classify-error.js';
 import { StorageError } from './storage.errors.js';
 

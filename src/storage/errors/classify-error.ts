@@ -1,5 +1,5 @@
-import { InvariantViolation } from '../../lib/assert.js';
-import { MalformedBytesError } from '../../lib/bytes.js';
+import { InvariantViolation } from '../../shared/lib/assert.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
 import { noSpaceCodes } from './disk-space-probe.js';
 import { StorageError, corrupt } from './storage.errors.js';
 import type { StorageErrorCode } from './storage.errors.js';

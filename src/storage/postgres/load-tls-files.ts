@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
-import { readMountedFile } from '../../files/mounted-files.js';
-import { asError } from '../../lib/as-error.js';
+import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { asError } from '../../shared/lib/as-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 
 const fileOptions = { sslrootcert: 'ca', sslcert: 'cert', sslkey: 'key' } as const;

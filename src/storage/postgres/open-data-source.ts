@@ -1,5 +1,5 @@
 import type { DataSource } from 'typeorm';
-import { nameResolver } from '../../dns/name-resolver.js';
+import { nameResolver } from '../../shared/io/name-resolver.js';
 import { nativeError } from '../errors/classify-error.js';
 
 /**

@@ -1,6 +1,6 @@
-import { secretIn } from '../../config/values/text-value.js';
-import { readMountedFile } from '../../files/mounted-files.js';
-import { asError } from '../../lib/as-error.js';
+import { secretIn } from '../../platform/config/values/text-value.js';
+import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { asError } from '../../shared/lib/as-error.js';
 import { nativeError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 import type { PostgresOptions } from './postgres-options.js';

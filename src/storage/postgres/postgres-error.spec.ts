@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { QueryFailedError, QueryRunnerAlreadyReleasedError, TypeORMError } from 'typeorm';
-import { InvariantViolation } from '../../lib/assert.js';
-import { MalformedBytesError } from '../../lib/bytes.js';
+import { InvariantViolation } from '../../shared/lib/assert.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { toPostgresError } from './postgres-error.js';
 

@@ -1,4 +1,4 @@
-import type { InvariantViolation } from '../../lib/assert.js';
+import type { InvariantViolation } from '../../shared/lib/assert.js';
 import { nativeError, toStorageError } from '../errors/classify-error.js';
 import type { NativeError } from '../errors/classify-error.js';
 import { StorageError, corrupt } from '../errors/storage.errors.js';

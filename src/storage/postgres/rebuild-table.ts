@@ -1,5 +1,5 @@
 import type { QueryConfig } from 'pg';
-import { isFull } from '../../ports/outage.js';
+import { isFull } from '../../consensus/ports/outage.js';
 import { nativeError } from '../errors/classify-error.js';
 import type { DataColumn, SqlSession } from '../sql/sql-session.js';
 import { toPostgresError } from './postgres-error.js';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DataSource } from 'typeorm';
-import { postgresNameBytesMax } from '../../config/values/text-value.js';
-import { isOutage } from '../../ports/outage.js';
+import { postgresNameBytesMax } from '../../platform/config/values/text-value.js';
+import { isOutage } from '../../consensus/ports/outage.js';
 import type { InstanceId } from '../../raft/index.js';
 import { chooseSchema } from './choose-schema.js';
 import { openDataSource } from './open-data-source.js';

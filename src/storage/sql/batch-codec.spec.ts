@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
-import { at } from '../../lib/assert.js';
-import { equalBytes } from '../../lib/bytes.js';
+import { at } from '../../shared/lib/assert.js';
+import { equalBytes } from '../../shared/lib/bytes.js';
 import type { Entry } from '../../raft/index.js';
 import { decodeBatch, encodeBatches, openBatch, sealBatch } from './batch-codec.js';
 import { cipherOf, plaintext } from './row-cipher.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../lib/assert.js';
+import { assert } from '../../shared/lib/assert.js';
 import type { HardState, LogIndex, Term } from '../../raft/index.js';
 import type { EncodedWrite, EntryBatch } from './batch-codec.js';
 

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { In, LessThanOrEqual, MoreThanOrEqual } from 'typeorm';
 import type { Repository } from 'typeorm';
-import { assert, at } from '../../lib/assert.js';
-import { isLaterEpoch } from '../../lib/cluster-epoch.js';
-import type { StoredIdentity } from '../../ports/log-store.port.js';
+import { assert, at } from '../../shared/lib/assert.js';
+import { isLaterEpoch } from '../../shared/rules/cluster-epoch.js';
+import type { StoredIdentity } from '../../consensus/ports/log-store.port.js';
 import type { HardState, InstanceId, LogIndex, NodeId } from '../../raft/index.js';
 import { HardStateEntity } from '../entities/hard-state.entity.js';
 import { LogBaseEntity } from '../entities/log-base.entity.js';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { HardState } from '../../raft/index.js';
-import type { StoredIdentity } from '../../ports/log-store.port.js';
+import type { StoredIdentity } from '../../consensus/ports/log-store.port.js';
 import type { LogBase } from './log-position.js';
 import { corrupt } from '../errors/storage.errors.js';
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { ByteWriter } from '../../lib/bytes.js';
+import { ByteWriter } from '../../shared/lib/bytes.js';
 import { decodeConfiguration, encodeConfiguration } from '../../raft/index.js';
 import type { SnapshotMetadata } from '../../raft/index.js';
 import type { SnapshotChunkEntity } from '../entities/snapshot-chunk.entity.js';

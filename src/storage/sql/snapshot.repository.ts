@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { Between, In, MoreThan } from 'typeorm';
 import type { Repository } from 'typeorm';
-import { assert } from '../../lib/assert.js';
-import { ignoreVerification } from '../../ports/snapshot-store.port.js';
-import type { SnapshotDraft } from '../../ports/snapshot-store.port.js';
+import { assert } from '../../shared/lib/assert.js';
+import { ignoreVerification } from '../../consensus/ports/snapshot-store.port.js';
+import type { SnapshotDraft } from '../../consensus/ports/snapshot-store.port.js';
 import type { InstanceId, LogIndex } from '../../raft/index.js';
 import { SnapshotChunkEntity } from '../entities/snapshot-chunk.entity.js';
 import { SnapshotOwnerEntity } from '../entities/snapshot-owner.entity.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { at } from '../../lib/assert.js';
+import { at } from '../../shared/lib/assert.js';
 import type { Entry } from '../../raft/index.js';
 import { encodeBatches } from './batch-codec.js';
 import type { EntryBatch } from './batch-codec.js';

@@ -1,5 +1,5 @@
-import { SnapshotStore } from '../../ports/snapshot-store.port.js';
-import type { SnapshotDraft } from '../../ports/snapshot-store.port.js';
+import { SnapshotStore } from '../../consensus/ports/snapshot-store.port.js';
+import type { SnapshotDraft } from '../../consensus/ports/snapshot-store.port.js';
 import type { LogIndex, SnapshotMetadata } from '../../raft/index.js';
 import { decodeMetadata, encodeMetadata } from './snapshot-record.js';
 import type { StorageClient } from './storage-client.js';

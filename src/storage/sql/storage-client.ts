@@ -1,6 +1,6 @@
-import type { OutageListener } from '../../ports/log-store.port.js';
-import { isFull } from '../../ports/outage.js';
-import { ignoreVerification } from '../../ports/snapshot-store.port.js';
+import type { OutageListener } from '../../consensus/ports/log-store.port.js';
+import { isFull } from '../../consensus/ports/outage.js';
+import { ignoreVerification } from '../../consensus/ports/snapshot-store.port.js';
 import type { NodeId } from '../../raft/index.js';
 import { StorageError, closed } from '../errors/storage.errors.js';
 import type { StorageEvents } from '../errors/storage-events.js';

@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import { FreeSpace } from '../../ports/free-space.port.js';
+import { FreeSpace } from '../../consensus/ports/free-space.port.js';
 import { hasDiskSpace } from '../errors/disk-space-probe.js';
 
 /** The free space of the volume that holds a directory, for users without privileges. */

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { StoredSize } from '../../ports/stored-size.port.js';
+import { StoredSize } from '../../consensus/ports/stored-size.port.js';
 
 /** The size of some databases in a directory, with their write-ahead logs. */
 export class DirectoryStoredSize extends StoredSize {

@@ -1,5 +1,5 @@
 import type { Worker } from 'node:worker_threads';
-import { startThread } from '../../process/start-thread.js';
+import { startThread } from '../../platform/process/start-thread.js';
 import type { WorkerSettings } from './worker-protocol.js';
 
 /** A worker that has received no request yet. */

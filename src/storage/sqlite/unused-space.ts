@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { isFull } from '../../ports/outage.js';
+import { isFull } from '../../consensus/ports/outage.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { readValue } from './sqlite-connection.js';
 import type { SqliteConnection } from './sqlite-connection.js';

@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import type { ForeignGreeting, LocalIdentity } from '../../ports/peer-transport.port.js';
+import type { ForeignGreeting, LocalIdentity } from '../../consensus/ports/peer-transport.port.js';
 import type { NodeId } from '../../raft/index.js';
 import type { FrameSocket, LinkEnd, LinkOwner, LinkSetup } from './frame-socket.js';
 import { acceptorHandshake } from './handshake.js';
 import { versionsAt } from '../wire/hello.js';
 import type { ChannelKind, Hello } from '../wire/hello.js';
 import { PeerStats } from './peer-stats.js';
-import { ThrottledLogger, printable } from '../../lib/throttled-logger.js';
+import { ThrottledLogger, printable } from '../../shared/lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './transport-options.js';
 import type { TransportOptions } from './transport-options.js';
 

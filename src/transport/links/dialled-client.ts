@@ -1,8 +1,8 @@
 import type { ConnectionOptions } from 'node:tls';
 import { ClientTCP } from '@nestjs/microservices';
-import { socketLookup } from '../../dns/name-resolver.js';
-import type { Address } from '../../lib/address.js';
-import type { Certificates } from '../../tls/certificates.js';
+import { socketLookup } from '../../shared/io/name-resolver.js';
+import type { Address } from '../../shared/lib/address.js';
+import type { Certificates } from '../../platform/tls/certificates.js';
 import { FrameSocket, frameSocketClass } from './frame-socket.js';
 import type { InboundFrame, LinkSetup } from './frame-socket.js';
 

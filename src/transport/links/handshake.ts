@@ -1,4 +1,4 @@
-import type { ForeignGreeting, LocalIdentity } from '../../ports/peer-transport.port.js';
+import type { ForeignGreeting, LocalIdentity } from '../../consensus/ports/peer-transport.port.js';
 import type { InstanceId, NodeId } from '../../raft/index.js';
 import { decodeGreeting, encodeHello, encodeRefusal, judgeHello } from '../wire/hello.js';
 import type { ChannelKind, Hello, ProtocolVersions } from '../wire/hello.js';

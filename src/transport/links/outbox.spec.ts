@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import type { PeerMessage } from '../../ports/member-messages.js';
+import type { PeerMessage } from '../../consensus/ports/member-messages.js';
 import { estimateBytes } from '../wire/message-codec.js';
 import { Outbox } from './outbox.js';
 import { PeerStats } from './peer-stats.js';

@@ -1,4 +1,4 @@
-import type { PeerMessage, PeerMessageType } from '../../ports/member-messages.js';
+import type { PeerMessage, PeerMessageType } from '../../consensus/ports/member-messages.js';
 import { Fifo } from './fifo.js';
 import { estimateBytes } from '../wire/message-codec.js';
 import type { PeerStats } from './peer-stats.js';

@@ -1,7 +1,7 @@
-import type { LocalIdentity } from '../../ports/peer-transport.port.js';
-import type { PeerMessage } from '../../ports/member-messages.js';
+import type { LocalIdentity } from '../../consensus/ports/peer-transport.port.js';
+import type { PeerMessage } from '../../consensus/ports/member-messages.js';
 import type { NodeId } from '../../raft/index.js';
-import { Backoff } from '../../lib/backoff.js';
+import { Backoff } from '../../shared/lib/backoff.js';
 import { DialledClient } from './dialled-client.js';
 import type { FrameSocket, InboundFrame, LinkEnd } from './frame-socket.js';
 import { diallerHandshake } from './handshake.js';

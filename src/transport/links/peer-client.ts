@@ -1,9 +1,9 @@
-import { nameResolver } from '../../dns/name-resolver.js';
-import { formatAddress } from '../../lib/address.js';
-import { ThrottledLogger } from '../../lib/throttled-logger.js';
-import type { LineLogger } from '../../lib/throttled-logger.js';
-import { certificateFault } from '../../tls/certificate-fault.js';
-import type { PeerMessage } from '../../ports/member-messages.js';
+import { nameResolver } from '../../shared/io/name-resolver.js';
+import { formatAddress } from '../../shared/lib/address.js';
+import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
+import type { LineLogger } from '../../shared/lib/throttled-logger.js';
+import { certificateFault } from '../../platform/tls/certificate-fault.js';
+import type { PeerMessage } from '../../consensus/ports/member-messages.js';
 import type { LinkEnd } from './frame-socket.js';
 import { levelOf } from '../wire/hello.js';
 import type { ChannelKind } from '../wire/hello.js';

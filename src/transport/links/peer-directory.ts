@@ -1,5 +1,5 @@
-import { parseAddress } from '../../lib/address.js';
-import type { Address } from '../../lib/address.js';
+import { parseAddress } from '../../shared/lib/address.js';
+import type { Address } from '../../shared/lib/address.js';
 import { Configuration, unknownInstance } from '../../raft/index.js';
 import type { NodeId } from '../../raft/index.js';
 import type { DialledNode } from './handshake.js';

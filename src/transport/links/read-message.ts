@@ -1,5 +1,5 @@
-import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import type { PeerMessage } from '../../ports/member-messages.js';
+import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
+import type { PeerMessage } from '../../consensus/ports/member-messages.js';
 import type { NodeId } from '../../raft/index.js';
 import { decodeMessage } from '../wire/message-codec.js';
 import type { InboundFrame } from './frame-socket.js';

@@ -1,4 +1,4 @@
-import type { RenewedCertificates } from '../../tls/renewed-certificates.js';
+import type { RenewedCertificates } from '../../platform/tls/renewed-certificates.js';
 
 /** Limits and times of the peer port. Every number is a whole one above 0, `bindPort` apart. */
 export interface TransportOptions {

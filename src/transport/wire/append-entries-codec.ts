@@ -1,4 +1,4 @@
-import { at } from '../../lib/assert.js';
+import { at } from '../../shared/lib/assert.js';
 import { decodeEntries, writeEntriesBlock } from '../../raft/index.js';
 import type { AppendEntries, Entry } from '../../raft/index.js';
 import type { BodyCodec } from './body-codec.js';

@@ -1,5 +1,5 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import type { PeerMessage, PeerMessageType } from '../../ports/member-messages.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import type { PeerMessage, PeerMessageType } from '../../consensus/ports/member-messages.js';
 import type { Envelope } from '../../raft/index.js';
 
 export type MessageOf<T extends PeerMessageType> = Extract<PeerMessage, { type: T }>;

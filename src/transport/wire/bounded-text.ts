@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import type { ByteReader } from '../../lib/bytes.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { ByteReader } from '../../shared/lib/bytes.js';
 
 /** Longest id of a node, instance or cluster, in bytes of UTF-8. */
 export const nameBytesMax = 256;

@@ -1,5 +1,5 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import type { ComparisonFindings, Divergence, DivergedMember } from '../../ports/member-messages.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import type { ComparisonFindings, Divergence, DivergedMember } from '../../consensus/ports/member-messages.js';
 import type { BodyCodec } from './body-codec.js';
 import { readName } from './bounded-text.js';
 import { check, readList } from './field-readers.js';

@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
-import type { ByteReader } from '../../lib/bytes.js';
+import { MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { ByteReader } from '../../shared/lib/bytes.js';
 import type { ProposalId } from '../../raft/index.js';
 import { originBytesMax, readName } from './bounded-text.js';
 

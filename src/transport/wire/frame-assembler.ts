@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { putU32 } from '../../lib/bytes.js';
+import { putU32 } from '../../shared/lib/bytes.js';
 import type { LinkFault } from './link-fault.js';
 
 /** Length u32, then crc32 u32 of the payload; the crc starts from the length, so that it covers both. */

@@ -1,5 +1,5 @@
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../lib/bytes.js';
-import type { LocalIdentity } from '../../ports/peer-transport.port.js';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/lib/bytes.js';
+import type { LocalIdentity } from '../../consensus/ports/peer-transport.port.js';
 import type { InstanceId, NodeId } from '../../raft/index.js';
 import { nameBytesMax, readName } from './bounded-text.js';
 import { refusalReasons } from './link-fault.js';

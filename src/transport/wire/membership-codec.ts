@@ -1,4 +1,4 @@
-import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { Configuration, decodeConfiguration } from '../../raft/index.js';
 import type { Entry, JoinRequest, Member, MembershipChange, SnapshotMetadata } from '../../raft/index.js';
 import { addressBytesMax, nameBytesMax, readName } from './bounded-text.js';

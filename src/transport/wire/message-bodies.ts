@@ -1,4 +1,4 @@
-import type { PeerMessageType } from '../../ports/member-messages.js';
+import type { PeerMessageType } from '../../consensus/ports/member-messages.js';
 import type { ProposalRefusal, ReadConfirmation } from '../../raft/index.js';
 import { appendEntriesCodec } from './append-entries-codec.js';
 import type { BodyCodec } from './body-codec.js';

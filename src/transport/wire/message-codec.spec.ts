@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { arbitraryMessage, arbitraryMessages } from '../../../test/support/transport/arbitrary-message.js';
-import { ByteWriter, encodeText, MalformedBytesError } from '../../lib/bytes.js';
+import { ByteWriter, encodeText, MalformedBytesError } from '../../shared/lib/bytes.js';
 import { Configuration } from '../../raft/index.js';
-import type { ComparisonFindings, Divergence, PeerMessage } from '../../ports/member-messages.js';
+import type { ComparisonFindings, Divergence, PeerMessage } from '../../consensus/ports/member-messages.js';
 import type { AppendEntries, Entry, InstallSnapshot } from '../../raft/index.js';
 import { decodeMessage, encodeMessage, estimateBytes } from './message-codec.js';
 

@@ -1,7 +1,7 @@
-import { BytePool, ByteReader, ByteWriter, NewerFormatError } from '../../lib/bytes.js';
+import { BytePool, ByteReader, ByteWriter, NewerFormatError } from '../../shared/lib/bytes.js';
 import { entryBytes } from '../../raft/index.js';
 import type { Envelope } from '../../raft/index.js';
-import type { PeerMessage, PeerMessageType } from '../../ports/member-messages.js';
+import type { PeerMessage, PeerMessageType } from '../../consensus/ports/member-messages.js';
 import { readName } from './bounded-text.js';
 import type { MessageOf } from './body-codec.js';
 import { bodyCodecs } from './message-bodies.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { Configuration } from '../../raft/index.js';
-import type { Divergence, PeerMessage } from '../../ports/member-messages.js';
+import type { Divergence, PeerMessage } from '../../consensus/ports/member-messages.js';
 import type { Entry, MembershipChange } from '../../raft/index.js';
 import { decodeMessage, encodeMessage } from './message-codec.js';
 

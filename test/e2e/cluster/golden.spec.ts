@@ -6,7 +6,7 @@ import { readLabel } from '../../../packages/cli/src/backups/age/label.js';
 import { listJobs, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { JobRun } from '../../../packages/client/src/index.js';
 import { systemRuntime } from '../../../packages/client/src/runtime.js';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { levelMin } from '../../../src/services/gateway/required-level.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nodes.js';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { commandsOf } from '../../support/documented-commands.js';
 import { describeWithHelm, render } from '../../support/helm/helm.js';
 import { one, pathsOf } from '../../support/helm/manifests.js';

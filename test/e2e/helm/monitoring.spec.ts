@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { Metrics } from '../../../src/metrics/metrics.js';
+import { Metrics } from '../../../src/platform/metrics/metrics.js';
 import { describeWithHelm, render, renderDashboard } from '../../support/helm/helm.js';
 import { all, one, selects } from '../../support/helm/manifests.js';
 import type { Manifest } from '../../support/helm/manifests.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { readVariables } from '../../../src/config/reading/read-variables.js';
+import { readVariables } from '../../../src/platform/config/reading/read-variables.js';
 import { describeWithHelm, render } from '../../support/helm/helm.js';
 import type { Values } from '../../support/helm/helm.js';
 import { one } from '../../support/helm/manifests.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { settingTable } from '../../../src/config/table/settings.js';
+import { settingTable } from '../../../src/platform/config/table/settings.js';
 import { describeWithHelm, refusal, render } from '../../support/helm/helm.js';
 import type { Values } from '../../support/helm/helm.js';
 import { one } from '../../support/helm/manifests.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { readVariables } from '../../../src/config/reading/read-variables.js';
-import { configOption, settingTable } from '../../../src/config/table/settings.js';
+import { readVariables } from '../../../src/platform/config/reading/read-variables.js';
+import { configOption, settingTable } from '../../../src/platform/config/table/settings.js';
 import { describeWithHelm, render, renderNotes, variants } from '../../support/helm/helm.js';
 import type { Values } from '../../support/helm/helm.js';
 import { all, one, pathsOf, selects } from '../../support/helm/manifests.js';

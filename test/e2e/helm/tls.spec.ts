@@ -1,8 +1,8 @@
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
 import { expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
-import { isNamed } from '../../../src/tls/certificate-names.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import { isNamed } from '../../../src/platform/tls/certificate-names.js';
 import { describeWithHelm, render, renderNotes } from '../../support/helm/helm.js';
 import { all, one } from '../../support/helm/manifests.js';
 import type { Container, Manifest, PodSpec } from '../../support/helm/manifests.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { describeWithHelm, render, renderNotes } from '../../support/helm/helm.js';
 import type { Values } from '../../support/helm/helm.js';
 import { one, pathsOf } from '../../support/helm/manifests.js';

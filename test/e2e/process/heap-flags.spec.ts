@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
-import { HEAP_FLAGS } from '../../../src/process/heap-flags.js';
+import { HEAP_FLAGS } from '../../../src/raftd/process/heap-flags.js';
 
 /** What V8 says about a flag: it does not end where it does not know one. */
 async function saidOf(flag: string): Promise<string> {

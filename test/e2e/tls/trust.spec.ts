@@ -9,11 +9,11 @@ import { connect, createServer } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import { settingsOf } from '../../../src/embedded/start-options.js';
-import { requestJson } from '../../../src/process/request-json.js';
-import { readServiceAccount } from '../../../src/process/service-account.js';
-import { exportAgent } from '../../../src/telemetry/traces/export-agent.js';
-import { NodeTls } from '../../../src/tls/node-tls.js';
+import { settingsOf } from '../../../src/raftd/embedded/start-options.js';
+import { requestJson } from '../../../src/platform/process/request-json.js';
+import { readServiceAccount } from '../../../src/platform/process/service-account.js';
+import { exportAgent } from '../../../src/http/telemetry/traces/export-agent.js';
+import { NodeTls } from '../../../src/platform/tls/node-tls.js';
 
 let folder: string;
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { emptyNodes, nameOf, nextStep } from '../../../src/cluster/bootstrap/bootstrap-step.js';
 import type { PeerReport } from '../../../src/cluster/dto/bootstrap.dto.js';
 import type { InitialMember } from '../../../src/consensus/start/bootstrap.js';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { FoundingModel } from './bootstrap-model.js';
 import type { Decide, ModelOptions } from './bootstrap-model.js';
 

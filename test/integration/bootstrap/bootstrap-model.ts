@@ -3,8 +3,8 @@ import { emptyNodes, nameOf } from '../../../src/cluster/bootstrap/bootstrap-ste
 import type { BootstrapStep, nextStep } from '../../../src/cluster/bootstrap/bootstrap-step.js';
 import { bootstrapClusterId } from '../../../src/consensus/start/bootstrap.js';
 import type { InitialMember } from '../../../src/consensus/start/bootstrap.js';
-import { at } from '../../../src/lib/assert.js';
-import type { Random } from '../../../src/lib/random.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 
 /** A decision of the product, or of a variant that a test breaks on purpose. */
 export type Decide = typeof nextStep;

@@ -3,7 +3,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { Link, passing } from '../../tools/chaos/network/link.js';
 import type { LinkMode } from '../../tools/chaos/network/link.js';
 import { TcpProxy } from '../../tools/chaos/network/tcp-proxy.js';

@@ -1,9 +1,9 @@
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from '@jest/globals';
-import { validFor } from '../../../src/commands/make-certificates.js';
-import { Random } from '../../../src/lib/random.js';
-import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
+import { validFor } from '../../../src/raftd/subcommands/make-certificates.js';
+import { Random } from '../../../src/shared/lib/random.js';
+import { issueCertificate, makeAuthority } from '../../../src/platform/tls/issue-certificates.js';
 import type { WatchedChange } from '../../support/watch/events.js';
 import { WriteIndex } from '../../tools/chaos/checks/write-index.js';
 import type { ChaosCluster } from '../../tools/chaos/cluster/chaos-cluster.js';

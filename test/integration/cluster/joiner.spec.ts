@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Backoff } from '../../../src/lib/backoff.js';
-import { ThrottledLogger } from '../../../src/lib/throttled-logger.js';
+import { Backoff } from '../../../src/shared/lib/backoff.js';
+import { ThrottledLogger } from '../../../src/shared/lib/throttled-logger.js';
 import { joinCluster, JoinRefusedError } from '../../../src/cluster/joining/joiner.js';
 
 interface Reply {

@@ -5,8 +5,8 @@ import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemberClient } from '../../../src/cluster/client/member-client.js';
 import { sendRequest } from '../../../src/cluster/client/member-request.js';
-import { Deferred } from '../../../src/lib/deferred.js';
-import { NodeTls } from '../../../src/tls/node-tls.js';
+import { Deferred } from '../../../src/shared/lib/deferred.js';
+import { NodeTls } from '../../../src/platform/tls/node-tls.js';
 
 /** Some of the ports that browsers, and `fetch` with them, refuse. */
 const refusedPorts = [10_080, 6000, 5060, 5061, 6566, 6665, 6666, 6667, 6668, 6669, 6697];

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
-import type { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
+import type { SnapshotStore } from '../../../src/consensus/ports/snapshot-store.port.js';
 import { Configuration } from '../../../src/raft/index.js';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import { writeSnapshot } from '../../../src/consensus/snapshots/write-snapshot.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { ByteWriter } from '../../../src/lib/bytes.js';
-import { revisionBump } from '../../../src/lib/revision-bump.js';
+import { ByteWriter } from '../../../src/shared/lib/bytes.js';
+import { revisionBump } from '../../../src/shared/rules/revision-bump.js';
 import { keyHeadOf } from '../../../src/state-machine/keyspace/records/key-record.js';
 import { startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import type { RaftdbClient } from '../../../packages/client/src/index.js';
-import type { History, Lease, LeasePage, Lock } from '../../../src/api/answers.js';
-import type { Cluster } from '../../../src/api/cluster.js';
-import type { AuthStatus, TokenInfo, TokenList } from '../../../src/api/tokens.js';
+import type { History, Lease, LeasePage, Lock } from '../../../src/shared/protocol/answers.js';
+import type { Cluster } from '../../../src/shared/protocol/cluster.js';
+import type { AuthStatus, TokenInfo, TokenList } from '../../../src/shared/protocol/tokens.js';
 import { MembersFile } from '../../../src/cluster/removal/members-file.js';
 import type { SkippingCluster } from './skipping-cluster.js';
 

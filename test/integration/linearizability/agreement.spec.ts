@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { checkLinearizable } from '../../tools/linearizability/check-linearizable.js';
 import type { Operation } from '../../tools/linearizability/history.js';
 import { raftdbKeyModel } from '../../tools/linearizability/models/raftdb-key.js';

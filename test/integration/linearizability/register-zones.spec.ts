@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import type { Operation, Outcome, Value, WriteCondition } from '../../tools/linearizability/history.js';
 import { checkRegisters } from '../../tools/linearizability/register-zones.js';
 import { randomHistory } from '../../tools/linearizability/support/random-history.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { electionTicks } from '../../support/raft/raft-builders.js';
 import { RaftCluster } from '../../support/raft/raft-cluster.js';
 

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import type { Settings } from '../../../src/config/table/settings.js';
+import type { Settings } from '../../../src/platform/config/table/settings.js';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
-import { Deferred } from '../../../src/lib/deferred.js';
+import { Deferred } from '../../../src/shared/lib/deferred.js';
 import { Deadline } from '../../../src/services/context/request-context.js';
 import { Admission } from '../../../src/services/gateway/admission.js';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
 import { Deadline } from '../../../src/services/context/request-context.js';
 import type { RequestContext } from '../../../src/services/context/request-context.js';
 import { linearizable } from '../../../src/services/gateway/read-barrier.js';

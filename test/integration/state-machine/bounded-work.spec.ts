@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { decodeText, encodeText, textEncoder } from '../../../src/lib/bytes.js';
-import { Steps } from '../../../src/lib/steps.js';
+import { decodeText, encodeText, textEncoder } from '../../../src/shared/lib/bytes.js';
+import { Steps } from '../../../src/shared/lib/steps.js';
 import { ChangeMemory } from '../../../src/state-machine/keyspace/history/change-memory.js';
 import { encodeCommand, keysPerLeaseMax, KeyValueStore } from '../../../src/state-machine/index.js';
 import type { Command, CommandResult, PutCommand } from '../../../src/state-machine/index.js';

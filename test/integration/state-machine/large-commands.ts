@@ -1,5 +1,5 @@
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import type { Command } from '../../../src/state-machine/index.js';
 
 /** Commands on thousands of keys with leases, expiries and locks, and on a history that some of them overflow. */

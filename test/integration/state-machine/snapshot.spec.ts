@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
-import { ByteReader, ByteWriter, encodeText, MalformedBytesError } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
-import type { StateMachine } from '../../../src/ports/state-machine.port.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import { ByteReader, ByteWriter, encodeText, MalformedBytesError } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
+import type { StateMachine } from '../../../src/consensus/ports/state-machine.port.js';
 import {
   encodeCommand,
   KeyValueStore,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { DataSource } from 'typeorm';
-import type { LogStore, LogWrite, StoredLog } from '../../../src/ports/log-store.port.js';
+import type { LogStore, LogWrite, StoredLog } from '../../../src/consensus/ports/log-store.port.js';
 import type { NodeId } from '../../../src/raft/index.js';
 import type { EntryBatch } from '../../../src/storage/sql/batch-codec.js';
 import type { LogRepository, OpenedLog } from '../../../src/storage/sql/log.repository.js';

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { loadState } from '../../../src/consensus/start/load-state.js';
 import type { Stores } from '../../../src/consensus/start/load-state.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import type { StoredIdentity } from '../../../src/ports/log-store.port.js';
+import type { StoredIdentity } from '../../../src/consensus/ports/log-store.port.js';
 import { setAside } from '../../../src/storage/set-aside.js';
 import { connectSqlite } from '../../../src/storage/sqlite/connect-sqlite.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';

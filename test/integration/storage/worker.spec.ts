@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Test } from '@nestjs/testing';
-import { NodeLifecycle } from '../../../src/lifecycle/node-lifecycle.js';
-import { LogStore } from '../../../src/ports/log-store.port.js';
-import { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
-import type { VerificationStep } from '../../../src/ports/snapshot-store.port.js';
+import { NodeLifecycle } from '../../../src/platform/lifecycle/node-lifecycle.js';
+import { LogStore } from '../../../src/consensus/ports/log-store.port.js';
+import { SnapshotStore } from '../../../src/consensus/ports/snapshot-store.port.js';
+import type { VerificationStep } from '../../../src/consensus/ports/snapshot-store.port.js';
 import { StorageModule } from '../../../src/storage/storage.module.js';
 import type { WorkerClient } from '../../../src/storage/sqlite/worker-client.js';
 import {

@@ -5,7 +5,7 @@ import { encodeMessage } from '../../../src/transport/wire/message-codec.js';
 import { frameHeader } from '../../../src/transport/wire/frame-assembler.js';
 import { decodeGreeting, encodeHello, ownVersions } from '../../../src/transport/wire/hello.js';
 import type { Hello } from '../../../src/transport/wire/hello.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import { until } from '../../support/eventually.js';
 import { clusterId, dialRaw, LogLines, readToEnd, TestPeer } from './peers.js';
 

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import * as fc from 'fast-check';
 import { Configuration } from '../../../src/raft/index.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type { AppendEntries } from '../../../src/raft/index.js';
-import { Backoff } from '../../../src/lib/backoff.js';
+import { Backoff } from '../../../src/shared/lib/backoff.js';
 import { until } from '../../support/eventually.js';
 import { arbitraryMessages } from '../../support/transport/arbitrary-message.js';
 import { LogLines, TestPeer } from './peers.js';

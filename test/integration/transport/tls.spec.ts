@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
-import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
-import type { IssuedCertificate } from '../../../src/tls/issue-certificates.js';
-import { RenewedCertificates } from '../../../src/tls/renewed-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../src/platform/tls/issue-certificates.js';
+import type { IssuedCertificate } from '../../../src/platform/tls/issue-certificates.js';
+import { RenewedCertificates } from '../../../src/platform/tls/renewed-certificates.js';
 import type { PeerTls } from '../../../src/transport/links/transport-options.js';
 import { LogLines, TestPeer } from './peers.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { eventFormat } from '../../../src/http/routes/watch/event-writer.js';
-import { decodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { decodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { WatchHub } from '../../../src/services/watch/hub/hub.js';
 import type { Reader } from '../../../src/services/watch/hub/reader.js';
 import { eraseLevel } from '../../../src/state-machine/commands/levels.js';

@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib';
-import { nextEpoch } from '../../../src/lib/cluster-epoch.js';
-import type { Random } from '../../../src/lib/random.js';
-import type { LogWrite, StoredLog } from '../../../src/ports/log-store.port.js';
-import type { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
+import { nextEpoch } from '../../../src/shared/rules/cluster-epoch.js';
+import type { Random } from '../../../src/shared/lib/random.js';
+import type { LogWrite, StoredLog } from '../../../src/consensus/ports/log-store.port.js';
+import type { SnapshotStore } from '../../../src/consensus/ports/snapshot-store.port.js';
 import type { LogIndex, Term } from '../../../src/raft/index.js';
 import { printReplay } from '../../support/replay.js';
 import { chunksAt, entries, hardState, places, takeSnapshot } from '../../support/storage/samples.js';

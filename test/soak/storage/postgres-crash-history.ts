@@ -1,5 +1,5 @@
-import { at } from '../../../src/lib/assert.js';
-import type { Random } from '../../../src/lib/random.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
 import { CrashModel, drawStep, findState, judge } from './crash-history.js';
 import type { CrashStep, FoundState, Passage } from './crash-history.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { crashPoints, crashSeed, printCrashReplay } from './crash-history.js';
 import { PostgresCrashHistory, moments } from './postgres-crash-history.js';

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { CrashModel, crashPoints, crashSeed, drawStep, findState, judge, printCrashReplay } from './crash-history.js';
 import type { FoundState } from './crash-history.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';

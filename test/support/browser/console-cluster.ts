@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
 import { exactJson, RaftdbClient } from '../../../packages/client/src/index.js';
-import type { CreatedToken, TokenRule } from '../../../src/api/tokens.js';
+import type { CreatedToken, TokenRule } from '../../../src/shared/protocol/tokens.js';
 import { patienceMs } from '../eventually.js';
 import { FreshBrowser } from './browser.js';
 import { ProcessCluster, quickBootstrap, stableLeader } from '../cluster/process-cluster.js';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSync } from 'node:fs';
-import { settingTable } from '../../../src/config/table/settings.js';
+import { settingTable } from '../../../src/platform/config/table/settings.js';
 import { mainFile } from './build.js';
 import { nodeOptionsOf } from './node-options.js';
 import { shippedNode } from './shipped-node.js';

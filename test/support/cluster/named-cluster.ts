@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { NodeProcess } from './node-process.js';
 
 const preload = new URL('./hosts-file.mjs', import.meta.url);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { COMMAND_LINE_FLAGS } from '../../../src/process/heap-flags.js';
+import { COMMAND_LINE_FLAGS } from '../../../src/raftd/process/heap-flags.js';
 import { mainFile } from './build.js';
 
 /**

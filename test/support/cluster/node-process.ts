@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { eventually, patienceMs } from '../eventually.js';
 import { mainFile } from './build.js';
 import { environmentWithoutSettings, LaunchedNode } from './launched-node.js';

@@ -1,8 +1,8 @@
-import { loadSettings } from '../../../src/config/reading/load-settings.js';
-import type { Question } from '../../../src/config/reading/read-arguments.js';
-import { SettingsError } from '../../../src/config/values/messages.js';
-import type { SettingsNote } from '../../../src/config/values/messages.js';
-import type { Settings } from '../../../src/config/table/settings.js';
+import { loadSettings } from '../../../src/platform/config/reading/load-settings.js';
+import type { Question } from '../../../src/platform/config/reading/read-arguments.js';
+import { SettingsError } from '../../../src/platform/config/values/messages.js';
+import type { SettingsNote } from '../../../src/platform/config/values/messages.js';
+import type { Settings } from '../../../src/platform/config/table/settings.js';
 
 type Variables = Readonly<Record<string, string>>;
 

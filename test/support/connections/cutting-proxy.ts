@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
-import type { Address } from '../../../src/lib/address.js';
-import { assert } from '../../../src/lib/assert.js';
-import type { Random } from '../../../src/lib/random.js';
+import type { Address } from '../../../src/shared/lib/address.js';
+import { assert } from '../../../src/shared/lib/assert.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 
 /** After `halfClose` the proxy keeps reading. `corrupt` is a half-close after a forged record, if the connection uses TLS. */
 const endings = ['reset', 'close', 'halfClose', 'corrupt'] as const;

@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { message } from '../raft/raft-builders.js';
 import { TestNode } from '../raft/raft-node.js';
 import type { TestNodeOptions } from '../raft/raft-node.js';

@@ -2,12 +2,12 @@ import type { LoopEffects } from '../../../src/consensus/contract/loop-effects.j
 import type { RaftInput } from '../../../src/consensus/contract/raft-input.js';
 import { RaftLoop } from '../../../src/consensus/loop/raft-loop.js';
 import { Ticker } from '../../../src/consensus/loop/ticker.js';
-import { assert } from '../../../src/lib/assert.js';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
-import { Clock } from '../../../src/ports/clock.port.js';
+import { assert } from '../../../src/shared/lib/assert.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
+import { Clock } from '../../../src/consensus/ports/clock.port.js';
 import { RaftCore, proposalOrigin } from '../../../src/raft/index.js';
-import type { Divergence, PeerMessage } from '../../../src/ports/member-messages.js';
+import type { Divergence, PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type { Configuration, CoreConfig, DurableState, NodeId } from '../../../src/raft/index.js';
 import { coreConfig, durableState } from '../raft/raft-builders.js';
 import { TextStateMachine } from './text-state-machine.js';

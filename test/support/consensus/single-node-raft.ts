@@ -16,10 +16,10 @@ import type {
 } from '../../../src/consensus/raft.service.js';
 import type { Exclusion, RaftStatus } from '../../../src/consensus/reports/raft-status.js';
 import type { StorageSizes } from '../../../src/consensus/reports/storage-sizes.js';
-import type { NodePhase } from '../../../src/lifecycle/node-lifecycle.js';
-import { unprotected } from '../../../src/ports/log-store.port.js';
+import type { NodePhase } from '../../../src/platform/lifecycle/node-lifecycle.js';
+import { unprotected } from '../../../src/consensus/ports/log-store.port.js';
 import { Configuration } from '../../../src/raft/index.js';
-import type { ComparisonFindings, MemberProgress } from '../../../src/ports/member-messages.js';
+import type { ComparisonFindings, MemberProgress } from '../../../src/consensus/ports/member-messages.js';
 import type { Member, MembershipChange, NodeId } from '../../../src/raft/index.js';
 import { decodeCommand } from '../../../src/state-machine/index.js';
 import type { CommandEnvelope, KeyValueStore } from '../../../src/state-machine/index.js';

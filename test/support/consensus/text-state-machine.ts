@@ -1,6 +1,6 @@
-import { decodeText } from '../../../src/lib/bytes.js';
-import { StateMachine } from '../../../src/ports/state-machine.port.js';
-import type { AppliedCommand, StateRestore, StateSize } from '../../../src/ports/state-machine.port.js';
+import { decodeText } from '../../../src/shared/lib/bytes.js';
+import { StateMachine } from '../../../src/consensus/ports/state-machine.port.js';
+import type { AppliedCommand, StateRestore, StateSize } from '../../../src/consensus/ports/state-machine.port.js';
 
 /** The commands applied so far, as `index=text`; its checksum is all of them. */
 export class TextStateMachine extends StateMachine {

@@ -1,5 +1,5 @@
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
-import { MalformedBytesError } from '../../../src/lib/bytes.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
+import { MalformedBytesError } from '../../../src/shared/lib/bytes.js';
 import { FrameAssembler } from '../../../src/transport/wire/frame-assembler.js';
 import { decodeMessage } from '../../../src/transport/wire/message-codec.js';
 import type { SystemCall } from './system-calls.js';

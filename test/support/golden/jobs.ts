@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { RaftdbClient, triggerJob } from 'raftdb-client';
-import { Deferred } from '../../../src/lib/deferred.js';
+import { Deferred } from '../../../src/shared/lib/deferred.js';
 import type { parts } from './level-6.js';
 import type { NamedNode } from './named-nodes.js';
 import type { Texts } from './story.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import type { TestIssuer } from '../http/test-issuer.js';
 import type { NamedNode } from './named-nodes.js';
 import { ask } from './story.js';

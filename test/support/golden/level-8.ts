@@ -1,5 +1,5 @@
-import type { LogTime } from '../../../src/api/expiry.js';
-import { assert } from '../../../src/lib/assert.js';
+import type { LogTime } from '../../../src/shared/protocol/expiry.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import type { parts } from './level-6.js';
 import type { NamedNode } from './named-nodes.js';
 import { ask } from './story.js';

@@ -1,5 +1,5 @@
 import type { Stores } from '../../../src/consensus/start/load-state.js';
-import { assert, at } from '../../../src/lib/assert.js';
+import { assert, at } from '../../../src/shared/lib/assert.js';
 import { decodeCommand, encodeCommand, rootTokenId } from '../../../src/state-machine/index.js';
 import { parts } from './level-6.js';
 import type { NamedNode } from './named-nodes.js';

@@ -23,7 +23,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import { PostgresServer } from '../postgres/postgres-server.js';
-import { assert, at } from '../../../src/lib/assert.js';
+import { assert, at } from '../../../src/shared/lib/assert.js';
 import type { Stores } from '../../../src/consensus/start/load-state.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 import { TestIssuer } from '../http/test-issuer.js';

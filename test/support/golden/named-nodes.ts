@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { patienceMs } from '../eventually.js';
 import { freePorts } from '../ports.js';
 import { NodeProcess } from '../cluster/node-process.js';

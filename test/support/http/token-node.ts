@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { jest } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
 import { digestOf, joinSecretFrom } from '../../../src/services/auth/credentials.js';
-import type { Settings } from '../../../src/config/table/settings.js';
+import type { Settings } from '../../../src/platform/config/table/settings.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import type { Command, Rule } from '../../../src/state-machine/index.js';
 import { startHttp } from './http-harness.js';

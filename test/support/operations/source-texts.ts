@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
-import { exitCodeOf, exitCodes } from '../../../src/commands/exit-codes.js';
+import { exitCodeOf, exitCodes } from '../../../src/raftd/exit-codes.js';
 import { StorageError } from '../../../src/storage/errors/storage.errors.js';
 import type { StorageErrorCode } from '../../../src/storage/errors/storage.errors.js';
 

@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import type { RaftState } from '../../../src/raft/state/raft-state.js';
 
 /** What must not go back from one input to the next. */

@@ -1,4 +1,4 @@
-import { MalformedBytesError, decodeText } from '../../../src/lib/bytes.js';
+import { MalformedBytesError, decodeText } from '../../../src/shared/lib/bytes.js';
 import { decodeConfiguration } from '../../../src/raft/index.js';
 import type {
   Divergence,
@@ -7,7 +7,7 @@ import type {
   PeerMessageType,
   ProgressRequest,
   ProgressResponse,
-} from '../../../src/ports/member-messages.js';
+} from '../../../src/consensus/ports/member-messages.js';
 import type {
   AppendEntriesResponse,
   Configuration,

@@ -1,7 +1,7 @@
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { Configuration, encodeConfiguration } from '../../../src/raft/index.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type {
   CoreConfig,
   DurableState,

@@ -1,5 +1,5 @@
-import { assert } from '../../../src/lib/assert.js';
-import { Random } from '../../../src/lib/random.js';
+import { assert } from '../../../src/shared/lib/assert.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import type { Configuration, CoreConfig, DurableState, Message, MessageType, NodeId } from '../../../src/raft/index.js';
 import { durableState, electionTicks, members, nothingStored } from './raft-builders.js';
 import { RaftDisk } from './raft-disk.js';

@@ -1,4 +1,4 @@
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import type { CoreWrite, DurableState, Entry, HardState, LogIndex, SnapshotMetadata } from '../../../src/raft/index.js';
 
 interface StoredSnapshot {

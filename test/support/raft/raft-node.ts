@@ -1,6 +1,6 @@
-import { assert } from '../../../src/lib/assert.js';
-import type { Random } from '../../../src/lib/random.js';
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
+import { assert } from '../../../src/shared/lib/assert.js';
+import type { Random } from '../../../src/shared/lib/random.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
 import { RaftCore, proposalOrigin } from '../../../src/raft/index.js';
 import type {
   CoreConfig,

@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import type { Entry, LogIndex, NodeId, Ready, Term } from '../../../src/raft/index.js';
 import type { TestNode } from './raft-node.js';
 import { formatEntry } from './format.js';

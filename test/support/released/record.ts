@@ -5,8 +5,8 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { programVersion } from '../../../src/config/reading/program-version.js';
-import { assert } from '../../../src/lib/assert.js';
+import { programVersion } from '../../../src/platform/config/reading/program-version.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { publicNames } from './names.js';
 import { recordResponses } from './responses.js';
 

@@ -1,4 +1,4 @@
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import type { NodeProcess } from '../cluster/node-process.js';
 import { ProcessCluster } from '../cluster/process-cluster.js';
 import { flags, recordedHeaders, requests, variables } from './scenario.js';

@@ -1,6 +1,6 @@
-import { encodeText } from '../../../src/lib/bytes.js';
-import type { Random } from '../../../src/lib/random.js';
-import { at } from '../../../src/lib/assert.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import type { Random } from '../../../src/shared/lib/random.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import type { CommandEnvelope, Condition } from '../../../src/state-machine/index.js';
 
 /** Keys that a careless store loses, mixes up or puts in the wrong order. */

@@ -1,5 +1,5 @@
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
-import { assert } from '../../../src/lib/assert.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { historyLevel } from '../../../src/state-machine/index.js';
 import type {
   CommandEnvelope,

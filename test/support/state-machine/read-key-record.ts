@@ -1,4 +1,4 @@
-import { requireUtf8 } from '../../../src/lib/bytes.js';
+import { requireUtf8 } from '../../../src/shared/lib/bytes.js';
 import { RecordReader } from '../../../src/state-machine/keyspace/records/key-record.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 import type { KeyRecord } from '../../../src/state-machine/keyspace/records/key-record.js';

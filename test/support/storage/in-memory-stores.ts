@@ -1,10 +1,10 @@
-import { assert, at } from '../../../src/lib/assert.js';
-import { isLaterEpoch } from '../../../src/lib/cluster-epoch.js';
-import { Deferred } from '../../../src/lib/deferred.js';
-import type { LogWrite, StoredIdentity, StoredLog } from '../../../src/ports/log-store.port.js';
-import { LogStore, emptyWrite, unprotected } from '../../../src/ports/log-store.port.js';
-import type { SnapshotDraft } from '../../../src/ports/snapshot-store.port.js';
-import { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
+import { assert, at } from '../../../src/shared/lib/assert.js';
+import { isLaterEpoch } from '../../../src/shared/rules/cluster-epoch.js';
+import { Deferred } from '../../../src/shared/lib/deferred.js';
+import type { LogWrite, StoredIdentity, StoredLog } from '../../../src/consensus/ports/log-store.port.js';
+import { LogStore, emptyWrite, unprotected } from '../../../src/consensus/ports/log-store.port.js';
+import type { SnapshotDraft } from '../../../src/consensus/ports/snapshot-store.port.js';
+import { SnapshotStore } from '../../../src/consensus/ports/snapshot-store.port.js';
 import type { Entry, LogIndex, NodeId, SnapshotMetadata } from '../../../src/raft/index.js';
 import { requireConsecutive } from '../../../src/storage/sql/batch-codec.js';
 import { positionAfter } from '../../../src/storage/sql/log-position.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import type { Entry } from '../../../src/raft/index.js';
 import type { StoreFixture, StartedStores } from './store-fixture.js';
 import { append, chunksAt, entries, entry, hardState, metadata, places, takeSnapshot } from './samples.js';

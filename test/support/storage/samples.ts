@@ -1,7 +1,7 @@
 import { Configuration } from '../../../src/raft/index.js';
 import type { Entry, HardState, LogIndex, SnapshotMetadata, Term } from '../../../src/raft/index.js';
-import type { SnapshotDraft, SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
-import type { LogWrite } from '../../../src/ports/log-store.port.js';
+import type { SnapshotDraft, SnapshotStore } from '../../../src/consensus/ports/snapshot-store.port.js';
+import type { LogWrite } from '../../../src/consensus/ports/log-store.port.js';
 
 /** A command whose data tell its place. */
 export function entry(index: LogIndex, term: Term = 1): Entry {

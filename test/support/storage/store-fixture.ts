@@ -1,8 +1,8 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LogStore } from '../../../src/ports/log-store.port.js';
-import type { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
+import type { LogStore } from '../../../src/consensus/ports/log-store.port.js';
+import type { SnapshotStore } from '../../../src/consensus/ports/snapshot-store.port.js';
 import { SqlLogStore } from '../../../src/storage/sql/sql-log-store.js';
 import { SqlSnapshotStore } from '../../../src/storage/sql/sql-snapshot-store.js';
 import type { StorageError } from '../../../src/storage/errors/storage.errors.js';

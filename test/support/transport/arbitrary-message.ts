@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { Configuration, encodeConfiguration } from '../../../src/raft/index.js';
-import type { Divergence, PeerMessage } from '../../../src/ports/member-messages.js';
+import type { Divergence, PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type { Entry, Member, MembershipChange, SnapshotMetadata } from '../../../src/raft/index.js';
 
 const number = fc.oneof(fc.nat(), fc.maxSafeNat());

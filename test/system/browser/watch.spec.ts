@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { FreshBrowser, describeWithBrowser } from '../../support/browser/browser.js';
 import { readPage } from '../../support/documented-commands.js';
 import { tryPut } from '../../support/http/http-client.js';

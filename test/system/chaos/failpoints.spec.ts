@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { ChaosStage } from '../../tools/chaos/chaos-stage.js';
 import { send } from '../../tools/chaos/workload/http-request.js';
 import type { ChaosNode, ProcessEnd } from '../../tools/chaos/cluster/chaos-node.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { assertOutput, stepsOf } from '../../support/documented-commands.js';
 import { describeIf, hasProgram } from '../../support/optional.js';
 import { Machines, operation } from './machines.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
 import { commandsOf } from '../../support/documented-commands.js';
 import { itWith } from '../../support/optional.js';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { crc32 } from 'node:zlib';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { encodeBatches } from '../../../src/storage/sql/batch-codec.js';
-import type { VerificationStep } from '../../../src/ports/snapshot-store.port.js';
+import type { VerificationStep } from '../../../src/consensus/ports/snapshot-store.port.js';
 import type { DamageFixture, DatabaseName } from '../../support/storage/damage-fixture.js';
 import { append, chunksAt, entries, hardState, metadata, places, takeSnapshot } from '../../support/storage/samples.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { StoredLog } from '../../../src/ports/log-store.port.js';
+import type { StoredLog } from '../../../src/consensus/ports/log-store.port.js';
 import { StorageError } from '../../../src/storage/errors/storage.errors.js';
 import { SqliteDamageFixture } from '../../support/storage/damage-fixture.js';
 import { describeDamagedRows } from './damage.contract.js';

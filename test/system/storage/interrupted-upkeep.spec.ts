@@ -1,7 +1,7 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { isFull, isOutage } from '../../../src/ports/outage.js';
+import { isFull, isOutage } from '../../../src/consensus/ports/outage.js';
 import { checkCapability, describeIf, hasProgram } from '../../support/optional.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';

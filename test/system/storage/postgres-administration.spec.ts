@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { Deferred } from '../../../src/lib/deferred.js';
-import type { LogStore } from '../../../src/ports/log-store.port.js';
+import { Deferred } from '../../../src/shared/lib/deferred.js';
+import type { LogStore } from '../../../src/consensus/ports/log-store.port.js';
 import type { PostgresOptions } from '../../../src/storage/postgres/postgres-options.js';
 import { until } from '../../support/eventually.js';
 import { describeIf } from '../../support/optional.js';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { Deferred } from '../../../src/lib/deferred.js';
-import { Random } from '../../../src/lib/random.js';
+import { Deferred } from '../../../src/shared/lib/deferred.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
 import { append, entry, hardState, places } from '../../support/storage/samples.js';

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { loadSettings } from '../../../src/config/reading/load-settings.js';
-import { at } from '../../../src/lib/assert.js';
+import { loadSettings } from '../../../src/platform/config/reading/load-settings.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { storageOptions } from '../../../src/storage/storage.config.js';
 import { Configuration, encodeConfiguration } from '../../../src/raft/index.js';
 import type { Entry } from '../../../src/raft/index.js';

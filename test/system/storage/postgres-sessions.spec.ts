@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import pg from 'pg';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { standardPostgresUrl } from '../../../src/config/values/postgres-url.js';
+import { standardPostgresUrl } from '../../../src/platform/config/values/postgres-url.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { PostgresFixture, sessionsOf } from '../../support/storage/postgres-fixture.js';
 import { append, chunksAt, entry, hardState, places, takeSnapshot } from '../../support/storage/samples.js';

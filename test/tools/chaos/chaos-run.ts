@@ -1,4 +1,4 @@
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { pick } from '../../support/draw.js';
 import { Availability } from './availability/availability.js';
 import { applicationName, applicationPrefix } from './availability/protocol.js';

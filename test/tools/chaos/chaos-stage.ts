@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { checkProgress, checkRun } from './checks/check-run.js';
 import type { FinalState } from './checks/final-state.js';
 import { copyBuild } from './cluster/build.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { pick, spread } from '../../support/draw.js';
 import type { Failpoint, FailpointPlace } from '../../support/cluster/failpoints.js';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { pick, pickWeighted, shuffled, spread } from '../../support/draw.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';
 import type { ChaosNode } from './cluster/chaos-node.js';

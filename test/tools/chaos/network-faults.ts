@@ -1,5 +1,5 @@
-import { at } from '../../../src/lib/assert.js';
-import type { Random } from '../../../src/lib/random.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { pick, shuffled, spread } from '../../support/draw.js';
 import type { NetworkFaultKind } from './fault-kinds.js';
 import type { Fault, FaultDraw } from './faults.js';

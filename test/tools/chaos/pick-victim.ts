@@ -1,5 +1,5 @@
 import { pick } from '../../support/draw.js';
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';
 import type { ChaosNode } from './cluster/chaos-node.js';
 

@@ -1,4 +1,4 @@
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import type { PastFault } from './schedule.js';
 import type { Observation } from './workload/observation.js';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { exponential } from '../../support/draw.js';
 import { abortAfter } from '../../../src/cluster/client/abort-after.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';

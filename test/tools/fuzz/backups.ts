@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
-import { backupPieces } from '../../../src/backup/backup-file.js';
-import type { Random } from '../../../src/lib/random.js';
-import { revisionBump } from '../../../src/lib/revision-bump.js';
+import { backupPieces } from '../../../src/backup-format/backup-file.js';
+import type { Random } from '../../../src/shared/lib/random.js';
+import { revisionBump } from '../../../src/shared/rules/revision-bump.js';
 import type { BackupContents } from '../../../src/state-machine/index.js';
 import { pick } from '../../support/draw.js';
 import { mutate } from './mutate.js';

@@ -1,4 +1,4 @@
-import { batchOperationsMax } from '../../../src/api/batches.js';
+import { batchOperationsMax } from '../../../src/shared/protocol/batches.js';
 import type { Inputs } from './inputs.js';
 
 /** A body of `POST /batch`. Its operations fail alone, so each is drawn anew. */

@@ -1,6 +1,6 @@
-import type { Random } from '../../../src/lib/random.js';
-import { valueDepthMax } from '../../../src/lib/limits.js';
-import { keyBytesMax } from '../../../src/lib/keys.js';
+import type { Random } from '../../../src/shared/lib/random.js';
+import { valueDepthMax } from '../../../src/shared/rules/limits.js';
+import { keyBytesMax } from '../../../src/shared/rules/keys.js';
 import { pick, spread } from '../../support/draw.js';
 import { oddKeys } from '../../support/state-machine/commands.js';
 import { randomFile } from '../../support/files.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { pick, spread } from '../../support/draw.js';
 
 /** What has a meaning in JSON, in UTF-8, or as a length, flag or number of the binary formats. */

@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 
 let leaseIds = new Random(0);
 

@@ -5,9 +5,9 @@ import type { LightMyRequestResponse as Response } from 'fastify';
 import { digestOf } from '../../../src/services/auth/credentials.js';
 import { withinTime } from '../../../src/consensus/callers/within-time.js';
 import { Replica } from '../../../src/consensus/replica.js';
-import { decodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
-import { Scheduler } from '../../../src/ports/scheduler.port.js';
+import { decodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
+import { Scheduler } from '../../../src/consensus/ports/scheduler.port.js';
 import {
   decodeCommand,
   encodeCommand,

@@ -1,6 +1,10 @@
 import { LIST_LIMIT_MAX } from '../../../src/http/routes/shared/read-options.js';
-import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../../src/lib/limits.js';
-import { keyBytesMax } from '../../../src/lib/keys.js';
+import {
+  transactionConditionsMax,
+  transactionDepthMax,
+  transactionOperationsMax,
+} from '../../../src/shared/rules/limits.js';
+import { keyBytesMax } from '../../../src/shared/rules/keys.js';
 import type { Inputs } from './inputs.js';
 
 const kinds = ['put', 'increment', 'delete', 'deletePrefix', 'get', 'list'] as const;

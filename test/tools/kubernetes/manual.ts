@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { assertOutput, blocksIn, stepsOf, textUnder } from '../../support/documented-commands.js';
 import type { Step } from '../../support/documented-commands.js';
 import type { Namespace } from './namespace.js';

@@ -1,5 +1,5 @@
 import { parse, stringify } from 'yaml';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { manual } from './manual.js';
 import { valuesFile } from './namespace.js';
 import type { Namespace } from './namespace.js';

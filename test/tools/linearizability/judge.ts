@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { checkLinearizable } from './check-linearizable.js';
 import type { CheckOptions } from './check-linearizable.js';
 import type { History } from './history.js';

@@ -1,4 +1,4 @@
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import type { Action } from './key-operation.js';
 import type { Model } from './models/model.js';
 

@@ -1,4 +1,4 @@
-import { assert, at } from '../../../src/lib/assert.js';
+import { assert, at } from '../../../src/shared/lib/assert.js';
 import { buildsOnState, isOpen, onlyObserves } from './key-operation.js';
 import type { KeyOperation } from './key-operation.js';
 import type { Model } from './models/model.js';

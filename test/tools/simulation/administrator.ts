@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { JoinRequest, MembershipChange } from '../../../src/raft/index.js';
 import { exponential, pick, pickWeighted } from '../../support/draw.js';
 import type { RunParameters } from './parameters.js';

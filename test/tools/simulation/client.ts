@@ -1,6 +1,6 @@
 import { OutcomeUnknownError, OverloadedError } from '../../../src/consensus/callers/consensus.errors.js';
 import type { ConsensusError } from '../../../src/consensus/callers/consensus.errors.js';
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { decodeCommand, encodeCommand, expiryLevel, historyLevel } from '../../../src/state-machine/index.js';
 import type { CommandResult } from '../../../src/state-machine/index.js';
 import { asTransaction } from './as-transaction.js';

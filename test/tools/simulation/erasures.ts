@@ -1,4 +1,4 @@
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import type { LogIndex } from '../../../src/raft/index.js';
 import { encodeCommand, eraseLevel } from '../../../src/state-machine/index.js';
 import { exponential } from '../../support/draw.js';

@@ -1,4 +1,4 @@
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 
 /** Something that happens at a moment of virtual time. */
 export interface SimEvent {

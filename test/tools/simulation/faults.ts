@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { NodeId } from '../../../src/raft/index.js';
 import { exponential, pick, pickWeighted, shuffled, uniform } from '../../support/draw.js';
 import { ForeignCluster } from './foreign-cluster.js';

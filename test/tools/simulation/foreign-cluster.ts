@@ -1,6 +1,6 @@
-import { encodeText } from '../../../src/lib/bytes.js';
-import type { Random } from '../../../src/lib/random.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import type { Random } from '../../../src/shared/lib/random.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type { Entry } from '../../../src/raft/index.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import { judgeHello, ownVersions } from '../../../src/transport/wire/hello.js';

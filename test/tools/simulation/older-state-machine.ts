@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../../src/lib/bytes.js';
-import type { AppliedCommand, StateRestore } from '../../../src/ports/state-machine.port.js';
+import { MalformedBytesError } from '../../../src/shared/lib/bytes.js';
+import type { AppliedCommand, StateRestore } from '../../../src/consensus/ports/state-machine.port.js';
 import type { LogIndex } from '../../../src/raft/index.js';
 import type { IdempotencyLimits } from '../../../src/state-machine/index.js';
 import { judgeByFirstRelease } from '../../support/state-machine/first-release.js';

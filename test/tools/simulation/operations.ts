@@ -1,5 +1,5 @@
-import { encodeText } from '../../../src/lib/bytes.js';
-import type { Random } from '../../../src/lib/random.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import type { Command, Condition } from '../../../src/state-machine/index.js';
 import { pickWeighted, uniform } from '../../support/draw.js';

@@ -1,4 +1,4 @@
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { exponential, pick, pickWeighted, shuffled, spread, uniform } from '../../support/draw.js';
 
 /** Classes of faults; each is left out of many runs, so that none hides what another would find. */

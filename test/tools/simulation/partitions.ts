@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { NodeId } from '../../../src/raft/index.js';
 import { pick, pickWeighted, shuffled } from '../../support/draw.js';
 

@@ -1,4 +1,4 @@
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { exponential, pick } from '../../support/draw.js';
 import type { SimCluster, SimHost } from './sim-cluster.js';
 import type { SimWorld } from './sim-world.js';

@@ -1,4 +1,4 @@
-import { Clock } from '../../../src/ports/clock.port.js';
+import { Clock } from '../../../src/consensus/ports/clock.port.js';
 import type { Timeline } from './timeline.js';
 
 /** The monotonic clock of one node: it runs faster or slower than virtual time, but never back. */

@@ -1,6 +1,6 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import { Configuration } from '../../../src/raft/index.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type { InstanceId, Member, NodeId } from '../../../src/raft/index.js';
 import { extendHash } from './checkers/entry-hash.js';
 import { SimDisk } from './sim-disk.js';

@@ -1,5 +1,5 @@
-import { at } from '../../../src/lib/assert.js';
-import type { LogWrite } from '../../../src/ports/log-store.port.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import type { LogWrite } from '../../../src/consensus/ports/log-store.port.js';
 import { encodeConfiguration } from '../../../src/raft/index.js';
 import type {
   Configuration,

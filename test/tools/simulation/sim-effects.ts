@@ -1,9 +1,9 @@
 import { describeDivergence } from '../../../src/consensus/comparison/describe-divergence.js';
 import type { LoopEffects, SnapshotPlan } from '../../../src/consensus/contract/loop-effects.js';
 import type { RaftInput } from '../../../src/consensus/contract/raft-input.js';
-import { assert } from '../../../src/lib/assert.js';
-import type { LogWrite } from '../../../src/ports/log-store.port.js';
-import type { Divergence, PeerMessage } from '../../../src/ports/member-messages.js';
+import { assert } from '../../../src/shared/lib/assert.js';
+import type { LogWrite } from '../../../src/consensus/ports/log-store.port.js';
+import type { Divergence, PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import type { LogIndex, SnapshotTask, StatusChange } from '../../../src/raft/index.js';
 import { checkHardState } from './checkers/durability.js';
 import type { NodeWatch } from './checkers/node-watch.js';

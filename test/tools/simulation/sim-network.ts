@@ -1,6 +1,6 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { frameHeader, FrameAssembler } from '../../../src/transport/wire/frame-assembler.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import { decodeMessage, encodeMessage } from '../../../src/transport/wire/message-codec.js';
 import type { Coverage } from './coverage.js';
 import { exponential, pick, shuffled, uniform } from '../../support/draw.js';

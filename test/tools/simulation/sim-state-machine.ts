@@ -1,6 +1,6 @@
-import { smallWriteBytesMax } from '../../../src/lib/write-cost.js';
-import { StateMachine } from '../../../src/ports/state-machine.port.js';
-import type { AppliedCommand, StateRestore, StateSize } from '../../../src/ports/state-machine.port.js';
+import { smallWriteBytesMax } from '../../../src/shared/rules/write-cost.js';
+import { StateMachine } from '../../../src/consensus/ports/state-machine.port.js';
+import type { AppliedCommand, StateRestore, StateSize } from '../../../src/consensus/ports/state-machine.port.js';
 import { KeyValueStore } from '../../../src/state-machine/index.js';
 import type { IdempotencyLimits } from '../../../src/state-machine/index.js';
 

@@ -1,4 +1,4 @@
-import { InvariantViolation } from '../../../src/lib/assert.js';
+import { InvariantViolation } from '../../../src/shared/lib/assert.js';
 import type { Timeline } from './timeline.js';
 
 /** Some day; the calendar of the runs begins there. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { ClusterWatch } from './checkers/cluster-watch.js';
 import type { Coverage } from './coverage.js';
 import type { RunParameters } from './parameters.js';

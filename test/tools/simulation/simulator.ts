@@ -1,5 +1,5 @@
-import { Random } from '../../../src/lib/random.js';
-import { InvariantViolation } from '../../../src/lib/assert.js';
+import { Random } from '../../../src/shared/lib/random.js';
+import { InvariantViolation } from '../../../src/shared/lib/assert.js';
 import { Administrator } from './administrator.js';
 import { ClusterWatch } from './checkers/cluster-watch.js';
 import { ReadCheck } from './checkers/read-check.js';

@@ -1,8 +1,8 @@
-import { assert } from '../../../src/lib/assert.js';
-import { MalformedBytesError } from '../../../src/lib/bytes.js';
+import { assert } from '../../../src/shared/lib/assert.js';
+import { MalformedBytesError } from '../../../src/shared/lib/bytes.js';
 import type { SnapshotPlan } from '../../../src/consensus/contract/loop-effects.js';
 import type { RaftInput } from '../../../src/consensus/contract/raft-input.js';
-import type { StateMachine, StateRestore } from '../../../src/ports/state-machine.port.js';
+import type { StateMachine, StateRestore } from '../../../src/consensus/ports/state-machine.port.js';
 import type { SnapshotMetadata, SnapshotTask } from '../../../src/raft/index.js';
 import type { SimDisk } from './sim-disk.js';
 import type { StoreQueue } from './store-queue.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import type { Coverage } from './coverage.js';
 import { exponential, uniform } from '../../support/draw.js';
 import type { RunParameters } from './parameters.js';

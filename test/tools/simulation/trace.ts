@@ -1,4 +1,4 @@
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import { formatMessage } from '../../support/raft/format.js';
 
 /** One thing that happened, kept as it is and put into words only when somebody asks. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/lib/random.js';
+import type { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, levelMax } from '../../../src/state-machine/index.js';
 import type { Administrator } from './administrator.js';
 import { exponential, pick } from '../../support/draw.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
-import type { StepKind } from '../../../src/ports/scheduler.port.js';
+import type { StepKind } from '../../../src/consensus/ports/scheduler.port.js';
 
 let scheduler: SliceScheduler;
 let workedMs: number;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { settingTable } from '../../../src/config/table/settings.js';
+import { settingTable } from '../../../src/platform/config/table/settings.js';
 
 const page = ['security', 'tls', 'tokens'].map((name) => readFileSync(`docs/operations/${name}.md`, 'utf8')).join('\n');
 

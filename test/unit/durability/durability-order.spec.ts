@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import { frameHeader } from '../../../src/transport/wire/frame-assembler.js';
 import { encodeMessage } from '../../../src/transport/wire/message-codec.js';
 import { message } from '../../support/raft/raft-builders.js';

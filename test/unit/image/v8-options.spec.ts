@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { COMMAND_LINE_FLAGS } from '../../../src/process/heap-flags.js';
+import { COMMAND_LINE_FLAGS } from '../../../src/raftd/process/heap-flags.js';
 
 const words = ['node', ...COMMAND_LINE_FLAGS];
 const node = words.join(' ');

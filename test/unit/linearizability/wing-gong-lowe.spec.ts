@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { checkLinearizable } from '../../tools/linearizability/check-linearizable.js';
 import { describeViolation } from '../../tools/linearizability/excerpt.js';
 import type { Operation, Value } from '../../tools/linearizability/history.js';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { settingTable } from '../../../src/config/table/settings.js';
-import { at } from '../../../src/lib/assert.js';
+import { settingTable } from '../../../src/platform/config/table/settings.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { assertOutput, commandsOf, readPage } from '../../support/documented-commands.js';
 
 it('the pages for operators name only flags and variables that exist', () => {

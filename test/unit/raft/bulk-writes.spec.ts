@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
 import { leadingNode } from '../../support/consensus/leading-node.js';
 import { command, durableState, electionTicks, members, message } from '../../support/raft/raft-builders.js';
 import { TestNode } from '../../support/raft/raft-node.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import type { CoreConfig, MessageType, NodeId } from '../../../src/raft/index.js';
 import { formatConfiguration, formatMessage, messageName } from '../../support/raft/format.js';
 import { electionTicks, instanceOf, members } from '../../support/raft/raft-builders.js';

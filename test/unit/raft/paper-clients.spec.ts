@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import type { Message, Proposal } from '../../../src/raft/index.js';
 import { leadingNode } from '../../support/consensus/leading-node.js';
 import { durableState, electionTicks, members, message } from '../../support/raft/raft-builders.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { assert } from '../../../src/lib/assert.js';
+import { assert } from '../../../src/shared/lib/assert.js';
 import type { Message } from '../../../src/raft/index.js';
 import {
   command,

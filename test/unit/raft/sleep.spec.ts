@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import type { RaftInput } from '../../../src/consensus/contract/raft-input.js';
-import type { PeerMessage } from '../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../src/consensus/ports/member-messages.js';
 import { Configuration } from '../../../src/raft/index.js';
 import { LoopNode } from '../../support/consensus/loop-cluster.js';
 import { durableState, members } from '../../support/raft/raft-builders.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeText } from '../../../src/lib/bytes.js';
+import { decodeText } from '../../../src/shared/lib/bytes.js';
 import { leadingNode } from '../../support/consensus/leading-node.js';
 import { durableState, members, message } from '../../support/raft/raft-builders.js';
 import type { TestNode } from '../../support/raft/raft-node.js';

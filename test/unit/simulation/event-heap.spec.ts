@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { EventHeap } from '../../tools/simulation/event-heap.js';
 
 test('events come in the order of their times, and of one time in the order in which they were added', () => {

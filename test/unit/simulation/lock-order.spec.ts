@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { LockOrder } from '../../tools/simulation/checkers/lock-order.js';

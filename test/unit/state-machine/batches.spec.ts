@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { MalformedBytesError } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { MalformedBytesError } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import {
   batchLevel,
   decodeCommand,

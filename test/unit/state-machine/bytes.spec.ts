@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { MalformedBytesError } from '../../../src/lib/bytes.js';
+import { MalformedBytesError } from '../../../src/shared/lib/bytes.js';
 import { bytesLevel, decodeCommand, encodeCommand } from '../../../src/state-machine/index.js';
 import type { Command, Lifetime, TransactionCondition } from '../../../src/state-machine/index.js';
 import * as make from '../../support/digests/builders.js';

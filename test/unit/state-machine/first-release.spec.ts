@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import type { RestoreCommand } from '../../../src/state-machine/index.js';
 import { randomCommand } from '../../support/state-machine/commands.js';

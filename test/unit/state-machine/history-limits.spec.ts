@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { encodeCommand, historyLevel, KeyValueStore } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, historyLevel, KeyValueStore } from '../../../src/state-machine/index.js';
 import type { Command, CommandEnvelope } from '../../../src/state-machine/index.js';
 import { kept } from '../../support/kept.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
 import { decodeCommand, encodeCommand, incrementLevel, readBatchResults } from '../../../src/state-machine/index.js';
 import type { Command, CommandResult, Increment, Operation, PutLifetime } from '../../../src/state-machine/index.js';
 import { keyCost } from '../../../src/state-machine/keyspace/index.js';

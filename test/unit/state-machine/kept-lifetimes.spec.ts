@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { encodeText, MalformedBytesError } from '../../../src/lib/bytes.js';
+import { encodeText, MalformedBytesError } from '../../../src/shared/lib/bytes.js';
 import { decodeCommand } from '../../../src/state-machine/commands/command-codec.js';
 import { encodeCommand, keptLifetimeLevel, KeyValueStore } from '../../../src/state-machine/index.js';
 import type { Command, PutCommand, PutLifetime } from '../../../src/state-machine/index.js';

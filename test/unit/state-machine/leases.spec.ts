@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { assert, at } from '../../../src/lib/assert.js';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { assert, at } from '../../../src/shared/lib/assert.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, KeyValueStore, leaseLevel, levelMax } from '../../../src/state-machine/index.js';
 import type { Command, CommandResult, Idempotency, Lifetime } from '../../../src/state-machine/index.js';
 

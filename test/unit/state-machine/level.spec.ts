@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
-import { encodeText, NewerFormatError } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { encodeText, NewerFormatError } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { decodeCommand, encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { Command, CommandResult } from '../../../src/state-machine/index.js';
 import type { KeyRecord, RecordExtra } from '../../../src/state-machine/keyspace/records/key-record.js';

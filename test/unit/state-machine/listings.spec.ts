@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { toOrderedForm } from '../../../src/state-machine/keyspace/records/key-order.js';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { at } from '../../../src/lib/assert.js';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { at } from '../../../src/shared/lib/assert.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, KeyValueStore, leaseLevel, lockAttemptsLevel } from '../../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, CommandResult, Idempotency } from '../../../src/state-machine/index.js';
 

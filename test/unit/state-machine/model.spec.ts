@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, KeyValueStore } from '../../../src/state-machine/index.js';
 import { oddKeys, randomCommand, randomKey, randomPrefix } from '../../support/state-machine/commands.js';
 import { Model } from '../../support/state-machine/model.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Random } from '../../../src/lib/random.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { applyEntry } from '../../../src/state-machine/apply/pipeline.js';
 import { decodeCommand, encodeCommand } from '../../../src/state-machine/commands/command-codec.js';
 import type { Command, PutCommand } from '../../../src/state-machine/commands/commands.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { requiredPermissions, authLevel } from '../../../src/state-machine/index.js';
 import type { Actor, Command, RequiredPermission, Rule } from '../../../src/state-machine/index.js';
 import { endedTokenKeptMs } from '../../../src/state-machine/commands/auth-commands.js';

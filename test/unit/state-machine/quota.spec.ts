@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { Random } from '../../../src/lib/random.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, idempotencyLimits, KeyValueStore, quotaLevel } from '../../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, CommandResult } from '../../../src/state-machine/index.js';
 import { randomCommand } from '../../support/state-machine/commands.js';

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { RuleIndex } from '../../../src/state-machine/auth/rule-index.js';
 import { checkedRenewalLevel, strictRenewalLevel } from '../../../src/state-machine/commands/levels.js';
 import type { Command } from '../../../src/state-machine/index.js';

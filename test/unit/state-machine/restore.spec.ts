@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { KeyValueStore, encodeCommand } from '../../../src/state-machine/index.js';
 import type { Command, CommandResult, RestoreCommand } from '../../../src/state-machine/index.js';
 import { kept } from '../../support/kept.js';

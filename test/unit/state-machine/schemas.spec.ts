@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { encodeText } from '../../../src/lib/bytes.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
 import { schemaBytesMax, schemaLevel } from '../../../src/state-machine/index.js';
 import type { Command, PutCommand } from '../../../src/state-machine/index.js';
 import { SchemaTable } from '../../../src/state-machine/schemas/schema-table.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeText, encodeText } from '../../../src/lib/bytes.js';
-import { transactionReadBytesMax } from '../../../src/lib/limits.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
+import { transactionReadBytesMax } from '../../../src/shared/rules/limits.js';
 import { readLifetimeLevel } from '../../../src/state-machine/index.js';
 import type { Command, CommandResult, Operation, PutLifetime } from '../../../src/state-machine/index.js';
 import { Driver } from './driver.js';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { MalformedBytesError } from '../../../src/lib/bytes.js';
+import { MalformedBytesError } from '../../../src/shared/lib/bytes.js';
 import type { Command, KeyChange, KeyValueStore } from '../../../src/state-machine/index.js';
 import * as make from '../../support/digests/builders.js';
 import { json, padded, put } from '../../support/digests/builders.js';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { membersOf } from '../../../src/http/routes/shared/key-body.js';
-import { encodeText } from '../../../src/lib/bytes.js';
-import { sizesOf } from '../../../src/lib/packed-entries.js';
-import type { Entries } from '../../../src/lib/packed-entries.js';
+import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { sizesOf } from '../../../src/shared/lib/packed-entries.js';
+import type { Entries } from '../../../src/shared/lib/packed-entries.js';
 import { decodeCommand, encodeCommand } from '../../../src/state-machine/commands/command-codec.js';
 
 const others = Array.from({ length: 1100 }, (_, place) => [`k${place}`, JSON.stringify('v'.repeat(place % 60))]);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { CorruptStateError } from '../../../src/consensus/callers/consensus.errors.js';
 import { loadState } from '../../../src/consensus/start/load-state.js';
-import { exitCodeOf, exitCodes } from '../../../src/commands/exit-codes.js';
-import { at } from '../../../src/lib/assert.js';
+import { exitCodeOf, exitCodes } from '../../../src/raftd/exit-codes.js';
+import { at } from '../../../src/shared/lib/assert.js';
 import { KeyValueStore } from '../../../src/state-machine/index.js';
 import { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
 import { append, entries, hardState, takeSnapshot } from '../../support/storage/samples.js';

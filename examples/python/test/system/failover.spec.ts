@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
-import { makeCertificates } from '../../../../src/commands/make-certificates.js';
-import { at } from '../../../../src/lib/assert.js';
+import { makeCertificates } from '../../../../src/raftd/subcommands/make-certificates.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { NodeCluster } from '../../../../test/support/cluster/node-cluster.js';
 import { patienceMs, until } from '../../../../test/support/eventually.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig } from '@smithy/core/config';
-import { proxyOptions } from '../../../../src/process/proxy-options.js';
+import { proxyOptions } from '../../../../src/shared/io/proxy-options.js';
 import { explainCredentialsError, explainS3Error } from './s3-errors.js';
 
 export interface S3Flags {

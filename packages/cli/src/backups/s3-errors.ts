@@ -1,5 +1,5 @@
 import { S3ServiceException } from '@aws-sdk/client-s3';
-import { withoutCredentials } from '../../../../src/process/proxy-options.js';
+import { withoutCredentials } from '../../../../src/shared/io/proxy-options.js';
 
 const remedies: Readonly<Partial<Record<number, string>>> = {
   403: ' Check the credentials, their permissions and AWS_REGION.',

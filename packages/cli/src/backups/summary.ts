@@ -1,6 +1,6 @@
-import { isSameCluster } from '../../../../src/lib/cluster-epoch.js';
-import { ageEncodingOf, backupMagic } from '../../../../src/backup/backup-file.js';
-import { BackupReader } from '../../../../src/backup/backup-reader.js';
+import { isSameCluster } from '../../../../src/shared/rules/cluster-epoch.js';
+import { ageEncodingOf, backupMagic } from '../../../../src/backup-format/backup-file.js';
+import { BackupReader } from '../../../../src/backup-format/backup-reader.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import { labelBytesMax, readLabel } from './age/label.js';
 import type { Label } from './age/label.js';

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
-import { revisionBump, revisionBumpMax } from '../../../../src/lib/revision-bump.js';
+import { revisionBump, revisionBumpMax } from '../../../../src/shared/rules/revision-bump.js';
 import { withLocation } from '../backups/location.js';
 import type { RestoreFlags } from '../backups/restoring/restore.js';
 import type { S3Flags } from '../backups/s3-client.js';

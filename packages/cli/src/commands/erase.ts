@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import type { Cluster, ClusterWarnings, Warning } from '../../../../src/api/cluster.js';
+import type { Cluster, ClusterWarnings, Warning } from '../../../../src/shared/protocol/cluster.js';
 import { durationMs } from '../../../client/src/duration.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { warningLine } from '../cluster-warnings.js';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Cluster, Leader } from '../../../../src/api/cluster.js';
+import type { Cluster, Leader } from '../../../../src/shared/protocol/cluster.js';
 import { withClient } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Lease, LeaseDetails, LeasePage, LeaseStatus } from '../../../../src/api/answers.js';
+import type { Lease, LeaseDetails, LeasePage, LeaseStatus } from '../../../../src/shared/protocol/answers.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';

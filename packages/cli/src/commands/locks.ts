@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { LockPage, LockStatus } from '../../../../src/api/answers.js';
+import type { LockPage, LockStatus } from '../../../../src/shared/protocol/answers.js';
 import type { RaftdbClient, ReadOptions } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';

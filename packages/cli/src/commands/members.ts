@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Cluster, Membership, MemberState } from '../../../../src/api/cluster.js';
+import type { Cluster, Membership, MemberState } from '../../../../src/shared/protocol/cluster.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { tableOf } from '../output/table.js';

@@ -1,8 +1,8 @@
 import { fstatSync } from 'node:fs';
 import { Option } from 'commander';
 import type { Command } from 'commander';
-import type { SchemaViolation } from '../../../../src/api/schemas.js';
-import { valueBytesMax } from '../../../../src/lib/limits.js';
+import type { SchemaViolation } from '../../../../src/shared/protocol/schemas.js';
+import { valueBytesMax } from '../../../../src/shared/rules/limits.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';

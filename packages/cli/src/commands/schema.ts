@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import { isConcealed } from '../../../../src/api/concealed.js';
+import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
 import type {
   AttachedSchema,
   JsonSchema,
   SchemaReport,
   SchemaScope,
   SchemaViolation,
-} from '../../../../src/api/schemas.js';
+} from '../../../../src/shared/protocol/schemas.js';
 import { compactJson } from '../../../client/src/exact-json.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { withClient } from '../command.js';

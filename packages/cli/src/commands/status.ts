@@ -6,8 +6,8 @@ import type {
   NodeStatus,
   Recovery,
   Warning,
-} from '../../../../src/api/cluster.js';
-import { sizeText } from '../../../../src/lib/size-text.js';
+} from '../../../../src/shared/protocol/cluster.js';
+import { sizeText } from '../../../../src/shared/lib/size-text.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { clusterWarnings, warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';

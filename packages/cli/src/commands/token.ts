@@ -1,6 +1,12 @@
 import { Argument } from 'commander';
 import type { Command } from 'commander';
-import type { CreatedToken, TokenBinding, TokenInfo, TokenList, TokenRule } from '../../../../src/api/tokens.js';
+import type {
+  CreatedToken,
+  TokenBinding,
+  TokenInfo,
+  TokenList,
+  TokenRule,
+} from '../../../../src/shared/protocol/tokens.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { collect } from '../input.js';

@@ -1,4 +1,4 @@
-import { pointerOf } from '../../../../src/api/json-pointer.js';
+import { pointerOf } from '../../../../src/shared/protocol/json-pointer.js';
 import { compactJson, exactJson, rawJson } from '../../../client/src/exact-json.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import { jsonOf, treeOf } from '../documents/json-tree.js';

@@ -1,4 +1,4 @@
-import { pointerOf } from '../../../../src/api/json-pointer.js';
+import { pointerOf } from '../../../../src/shared/protocol/json-pointer.js';
 import { exactJson, rawJson } from '../../../client/src/exact-json.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import type { Item, RaftdbClient } from '../../../client/src/index.js';

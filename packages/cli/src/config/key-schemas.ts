@@ -1,5 +1,5 @@
-import { isConcealed } from '../../../../src/api/concealed.js';
-import type { AttachedSchema } from '../../../../src/api/schemas.js';
+import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
+import type { AttachedSchema } from '../../../../src/shared/protocol/schemas.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 
 /** The schemas that the token may read. Whoever may read a key may read its own schema, so none is missed for a value that was read. */

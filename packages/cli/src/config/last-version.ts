@@ -1,4 +1,4 @@
-import { keyRollbackCommand } from '../../../../src/api/rollback.js';
+import { keyRollbackCommand } from '../../../../src/shared/protocol/rollback.js';
 import type { Context } from '../command.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';

@@ -1,4 +1,4 @@
-import { decodePointerSegment, pointerOf } from '../../../../src/api/json-pointer.js';
+import { decodePointerSegment, pointerOf } from '../../../../src/shared/protocol/json-pointer.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 

@@ -1,5 +1,5 @@
-import { pointerOf } from '../../../../src/api/json-pointer.js';
-import type { SchemaViolation } from '../../../../src/api/schemas.js';
+import { pointerOf } from '../../../../src/shared/protocol/json-pointer.js';
+import type { SchemaViolation } from '../../../../src/shared/protocol/schemas.js';
 import { compactJson } from '../../../client/src/exact-json.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { Context } from '../command.js';

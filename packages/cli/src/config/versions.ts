@@ -1,4 +1,4 @@
-import type { PastChange } from '../../../../src/api/answers.js';
+import type { PastChange } from '../../../../src/shared/protocol/answers.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { inLine } from '../output/escape.js';

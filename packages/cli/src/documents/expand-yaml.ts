@@ -1,5 +1,5 @@
 import type { Document } from 'yaml';
-import { valueDepthMax } from '../../../../src/lib/limits.js';
+import { valueDepthMax } from '../../../../src/shared/rules/limits.js';
 import { exactJson } from '../../../client/src/exact-json.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';

@@ -1,6 +1,6 @@
 import { printParseErrorCode, visit } from 'jsonc-parser';
 import type { JSONVisitor, ParseErrorCode } from 'jsonc-parser';
-import { valueDepthMax } from '../../../../src/lib/limits.js';
+import { valueDepthMax } from '../../../../src/shared/rules/limits.js';
 import type { SourceDocument, SourceText } from './source-text.js';
 
 const causes: Readonly<Partial<Record<ReturnType<typeof printParseErrorCode>, string>>> = {

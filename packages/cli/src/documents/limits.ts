@@ -1,4 +1,4 @@
-import { treeKeysMax } from '../../../../src/api/rollback.js';
+import { treeKeysMax } from '../../../../src/shared/protocol/rollback.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 
 /** A source is held in memory to be compared with the store. */

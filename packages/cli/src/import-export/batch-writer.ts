@@ -1,4 +1,4 @@
-import { transactionOperationsMax } from '../../../../src/lib/limits.js';
+import { transactionOperationsMax } from '../../../../src/shared/rules/limits.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { CallOptions } from '../../../client/src/index.js';
 import { rawJson } from '../../../client/src/exact-json.js';

@@ -1,4 +1,4 @@
-import { backupMagic } from '../../../../src/backup/backup-file.js';
+import { backupMagic } from '../../../../src/backup-format/backup-file.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { isObject } from '../input.js';
 import type { ImportFile } from './import-file.js';

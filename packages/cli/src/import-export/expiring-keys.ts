@@ -1,4 +1,4 @@
-import type { Item, Page } from '../../../../src/api/answers.js';
+import type { Item, Page } from '../../../../src/shared/protocol/answers.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 
 const scanPageKeys = 5000;

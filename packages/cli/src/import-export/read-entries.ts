@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
-import { valueDepthMax } from '../../../../src/lib/limits.js';
-import { validateKey } from '../../../../src/lib/keys.js';
-import { scanValue } from '../../../../src/lib/json/json-scanner.js';
+import { valueDepthMax } from '../../../../src/shared/rules/limits.js';
+import { validateKey } from '../../../../src/shared/rules/keys.js';
+import { scanValue } from '../../../../src/shared/lib/json/json-scanner.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { isObject } from '../input.js';
 import { etcdMembers } from './detect-source.js';

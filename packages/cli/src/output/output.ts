@@ -53,7 +53,7 @@ export async function write(text: string | Uint8Array): Promise<void> {
   });
 }
 
-export { counted } from '../../../../src/lib/counted.js';
+export { counted } from '../../../../src/shared/lib/counted.js';
 
 export function seconds(ms: number): string {
   return `${Math.round(ms / 1000)}s`;

@@ -1,4 +1,4 @@
-import type { TokenInfo, TokenRule } from '../../../../src/api/tokens.js';
+import type { TokenInfo, TokenRule } from '../../../../src/shared/protocol/tokens.js';
 import { tableOf } from './table.js';
 
 export function tokenTable(tokens: readonly TokenInfo[]): ReturnType<typeof tableOf> {

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { heartbeatHeader } from '../../../../src/api/failover.js';
-import { ByteBudget, ranks, SMALL_BODY_BYTES } from '../../../../src/http/connections/byte-budget.js';
-import type { Transfer } from '../../../../src/http/connections/byte-budget.js';
+import { heartbeatHeader } from '../../../../src/shared/protocol/failover.js';
+import { ByteBudget, ranks, SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
+import type { Transfer } from '../../../../src/shared/io/byte-budget.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import { Refusal } from './refusal.js';
 

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { parseBind } from '../../../../src/lib/address.js';
+import { parseBind } from '../../../../src/shared/lib/address.js';
 import type { Method } from '../../../client/src/index.js';
 import { findRoute, isProxied } from '../../../client/src/requests/routes.js';
 import type { ProxiedRoute } from '../../../client/src/requests/routes.js';

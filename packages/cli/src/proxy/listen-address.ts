@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { lstat, unlink } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { connect } from 'node:net';
-import { formatAddress, parseAddress } from '../../../../src/lib/address.js';
-import type { Address } from '../../../../src/lib/address.js';
+import { formatAddress, parseAddress } from '../../../../src/shared/lib/address.js';
+import type { Address } from '../../../../src/shared/lib/address.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, STATUS_CODES } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { framingFaultOf } from '../../../../src/api/framing.js';
+import { framingFaultOf } from '../../../../src/shared/protocol/framing.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import type { Forwarder } from '../../../client/src/forwarding/forwarder.js';
 import { maintainsLease } from '../../../client/src/requests/routes.js';

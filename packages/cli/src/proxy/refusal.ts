@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../../../src/api/problem-kinds.js';
-import type { ProblemCode } from '../../../../src/api/problems.js';
+import { PROBLEM_CONTENT_TYPE, problemJson, problemKinds } from '../../../../src/shared/protocol/problem-kinds.js';
+import type { ProblemCode } from '../../../../src/shared/protocol/problems.js';
 import { hasCode, RaftdbError } from '../../../client/src/errors.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import { failureOf } from '../exit-codes.js';

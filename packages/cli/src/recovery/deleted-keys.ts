@@ -1,4 +1,4 @@
-import type { Deletion, DeletionPage } from '../../../../src/api/answers.js';
+import type { Deletion, DeletionPage } from '../../../../src/shared/protocol/answers.js';
 import type { ReadOptions } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import type { Context } from '../command.js';

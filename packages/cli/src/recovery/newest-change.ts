@@ -1,4 +1,4 @@
-import type { PastChange } from '../../../../src/api/answers.js';
+import type { PastChange } from '../../../../src/shared/protocol/answers.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { HistoryOptions, RaftdbClient } from '../../../client/src/index.js';
 

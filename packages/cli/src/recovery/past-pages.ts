@@ -1,4 +1,4 @@
-import type { MarkedPage } from '../../../../src/api/answers.js';
+import type { MarkedPage } from '../../../../src/shared/protocol/answers.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { CallOptions, ListOptions, RaftdbClient } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';

@@ -1,5 +1,5 @@
-import { keyRollbackCommand, rollbackCommand, treeKeysMax } from '../../../../src/api/rollback.js';
-import type { Rollback } from '../../../../src/api/rollback.js';
+import { keyRollbackCommand, rollbackCommand, treeKeysMax } from '../../../../src/shared/protocol/rollback.js';
+import type { Rollback } from '../../../../src/shared/protocol/rollback.js';
 import type { Context } from '../command.js';
 import { completed, defaultEndpoints } from '../connection.js';
 import type { ConnectionOptions } from '../connection.js';

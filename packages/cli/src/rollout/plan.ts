@@ -1,4 +1,4 @@
-import { parseOrdinalName } from '../../../../src/lib/ordinal-name.js';
+import { parseOrdinalName } from '../../../../src/shared/rules/ordinal-name.js';
 
 /** One revision of a Helm release: `raftdb.release` in helm/templates/_helpers.tpl. */
 export interface Release {

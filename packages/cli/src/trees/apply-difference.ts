@@ -1,4 +1,4 @@
-import { transactionOperationsMax } from '../../../../src/lib/limits.js';
+import { transactionOperationsMax } from '../../../../src/shared/rules/limits.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { DryRun, uncheckedWarning } from '../dry-run.js';

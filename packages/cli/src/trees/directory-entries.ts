@@ -1,6 +1,6 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { isAbsolute, join, relative, sep } from 'node:path';
-import { valueBytesMax } from '../../../../src/lib/limits.js';
+import { valueBytesMax } from '../../../../src/shared/rules/limits.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, decodeText } from '../input.js';
 import type { Entry, Skipped } from '../import-export/entry.js';

@@ -1,4 +1,4 @@
-import { transactionOperationsMax } from '../../../../src/lib/limits.js';
+import { transactionOperationsMax } from '../../../../src/shared/rules/limits.js';
 import type { CallOptions, Operation, RaftdbClient, TransactionCondition } from '../../../client/src/index.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import type { WriteTarget } from '../import-export/batch-writer.js';

@@ -1,5 +1,5 @@
-import { validateKey } from '../../../../src/lib/keys.js';
-import { valueDepthMax } from '../../../../src/lib/limits.js';
+import { validateKey } from '../../../../src/shared/rules/keys.js';
+import { valueDepthMax } from '../../../../src/shared/rules/limits.js';
 import { compactJson, rawJson } from '../../../client/src/exact-json.js';
 import { canBeFolder, isSegment } from '../../../client/src/values/key-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';

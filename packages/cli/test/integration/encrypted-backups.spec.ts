@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { BackupReader } from '../../../../src/backup/backup-reader.js';
+import { BackupReader } from '../../../../src/backup-format/backup-reader.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { exactJson } from '../../../client/src/index.js';
 import { restore } from '../../src/backups/restoring/restore.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import type { DeletionPage, Lease } from '../../../../src/api/answers.js';
+import type { DeletionPage, Lease } from '../../../../src/shared/protocol/answers.js';
 import { rawJson } from '../../../client/src/index.js';
 import { restoreFolder } from '../../src/backups/restoring/restore-folder.js';
 import type { FolderFlags } from '../../src/backups/restoring/restore-folder.js';

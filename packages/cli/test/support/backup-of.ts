@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
-import { encodeText } from '../../../../src/lib/bytes.js';
-import { backupPieces } from '../../../../src/backup/backup-file.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
+import { backupPieces } from '../../../../src/backup-format/backup-file.js';
 import { encodeCommand, KeyValueStore } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import type { Settings } from '../../../../src/config/table/settings.js';
+import type { Settings } from '../../../../src/platform/config/table/settings.js';
 import { patienceMs } from '../../../../test/support/eventually.js';
 import { bearer, TokenNode } from '../../../../test/support/http/token-node.js';
 import { freePorts, listenOnLoopback } from '../../../../test/support/ports.js';

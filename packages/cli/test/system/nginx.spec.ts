@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { blocksOf, commandsOf } from '../../../../test/support/documented-commands.js';
 import { until } from '../../../../test/support/eventually.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { loadSettings } from '../../../../src/config/reading/load-settings.js';
+import { loadSettings } from '../../../../src/platform/config/reading/load-settings.js';
 import { freePorts } from '../../../../test/support/ports.js';
 import { NodeProcess } from '../../../../test/support/cluster/node-process.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';

@@ -10,7 +10,7 @@ import { buffer } from 'node:stream/consumers';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { until } from '../../../../test/support/eventually.js';
-import { makeCertificates } from '../../../../src/commands/make-certificates.js';
+import { makeCertificates } from '../../../../src/raftd/subcommands/make-certificates.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { RaftdbClient } from '../../../client/src/index.js';
 import { openS3Client } from '../../src/backups/s3-client.js';

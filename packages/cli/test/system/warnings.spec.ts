@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { ProcessCluster, quickBootstrap, stableLeader } from '../../../../test/support/cluster/process-cluster.js';
 import { eventually } from '../../../../test/support/eventually.js';
 import { endOf, startIn } from '../../../../test/support/raftctl.js';

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, jest } from '@jest/globals';
-import type { Deletion } from '../../../../src/api/answers.js';
+import type { Deletion } from '../../../../src/shared/protocol/answers.js';
 import { RaftdbClient } from '../../../client/src/index.js';
 import { Output } from '../../src/output/output.js';
 import { listDeleted } from '../../src/recovery/deleted-keys.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { LatestWork } from '../../src/sync/latest-work.js';
 
 beforeEach(() => {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { MemberState } from '../../../../src/api/cluster.js';
+import type { MemberState } from '../../../../src/shared/protocol/cluster.js';
 import { membersTable } from '../../src/commands/members.js';
 import { tableOf } from '../../src/output/table.js';
 

@@ -1,4 +1,4 @@
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import { utf8Length } from '../values/bytes.js';
 import { CopyError } from './copy-error.js';
 

@@ -1,4 +1,4 @@
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import { exactJson, isRawJson } from '../exact-json.js';
 import type { Reader } from '../reader.js';
 import type { Operation, TransactionCondition } from '../transactions.js';

@@ -1,7 +1,7 @@
-import { expiryHeader, logTimeHeader } from '../../../../src/api/expiry.js';
-import { retentionMarginMs } from '../../../../src/api/retries.js';
-import { assert } from '../../../../src/lib/assert.js';
-import { durationMs } from '../../../../src/lib/duration.js';
+import { expiryHeader, logTimeHeader } from '../../../../src/shared/protocol/expiry.js';
+import { retentionMarginMs } from '../../../../src/shared/protocol/retries.js';
+import { assert } from '../../../../src/shared/lib/assert.js';
+import { durationMs } from '../../../../src/shared/lib/duration.js';
 import { RaftdbError } from '../errors.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { Call, Method } from '../requests/call.js';

@@ -1,5 +1,5 @@
-import type { Holder } from '../../../../src/api/answers.js';
-import { heartbeatHeader, heartbeatParameter } from '../../../../src/api/failover.js';
+import type { Holder } from '../../../../src/shared/protocol/answers.js';
+import { heartbeatHeader, heartbeatParameter } from '../../../../src/shared/protocol/failover.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';

@@ -1,4 +1,4 @@
-import { parseWaitMs } from '../../../../src/lib/duration.js';
+import { parseWaitMs } from '../../../../src/shared/lib/duration.js';
 
 /** The path and query of a request. Both stay as they were sent, so that the node judges them. */
 export class Target {

@@ -1,4 +1,4 @@
-import { scanMembers } from '../../../../src/lib/json/json-scanner.js';
+import { scanMembers } from '../../../../src/shared/lib/json/json-scanner.js';
 
 /** Above the depth of any value that a node stores, with the response around it. */
 const depthMax = 1000;

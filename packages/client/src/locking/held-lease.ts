@@ -1,4 +1,4 @@
-import type { Lease } from '../../../../src/api/answers.js';
+import type { Lease } from '../../../../src/shared/protocol/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
 import { BackgroundLoop } from '../lifetime/background-loop.js';

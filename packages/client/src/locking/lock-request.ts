@@ -1,4 +1,4 @@
-import type { Holder, Lock } from '../../../../src/api/answers.js';
+import type { Holder, Lock } from '../../../../src/shared/protocol/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import { pathOf, queryOf } from '../keys.js';
 import type { Scope } from '../lifetime/scope.js';

@@ -1,4 +1,4 @@
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';

@@ -1,4 +1,4 @@
-import type { Item, Lock } from '../../../../src/api/answers.js';
+import type { Item, Lock } from '../../../../src/shared/protocol/answers.js';
 import type { RaftdbClient } from '../client.js';
 import { hasCode } from '../errors.js';
 import { lossError } from '../locking/held-lease.js';

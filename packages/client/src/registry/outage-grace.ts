@@ -1,4 +1,4 @@
-import type { Change } from '../../../../src/api/answers.js';
+import type { Change } from '../../../../src/shared/protocol/answers.js';
 import type { Cancel } from '../runtime.js';
 import type { EventFilter, FilterContext } from '../watching/cached-keys.js';
 import type { WatchEvent } from '../watching/watch.js';

@@ -1,4 +1,4 @@
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import { durationMs } from '../duration.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { BackgroundLoop, BackgroundStatus, ErrorOptions, LoopOption } from '../lifetime/background-loop.js';

@@ -1,4 +1,4 @@
-import type { BatchResult } from '../../../../src/api/batches.js';
+import type { BatchResult } from '../../../../src/shared/protocol/batches.js';
 import type { RaftdbError } from '../errors.js';
 import type { Signal } from '../lifetime/signals.js';
 import type { HttpAnswer } from '../transport/transport.js';

@@ -1,4 +1,4 @@
-import { retentionMarginMs } from '../../../../src/api/retries.js';
+import { retentionMarginMs } from '../../../../src/shared/protocol/retries.js';
 import type { Runtime } from '../runtime.js';
 
 /** How long nodes remember the result of a write by default. */

@@ -1,4 +1,4 @@
-import { assert } from '../../../../src/lib/assert.js';
+import { assert } from '../../../../src/shared/lib/assert.js';
 import { RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import type { TlsOptions } from '../transport/transport.js';

@@ -1,4 +1,4 @@
-import { heartbeatHeader } from '../../../../src/api/failover.js';
+import { heartbeatHeader } from '../../../../src/shared/protocol/failover.js';
 import type { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { Cancel } from '../runtime.js';

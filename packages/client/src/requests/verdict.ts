@@ -1,5 +1,5 @@
-import { problemStatuses } from '../../../../src/api/problems.js';
-import type { ProblemCode } from '../../../../src/api/problems.js';
+import { problemStatuses } from '../../../../src/shared/protocol/problems.js';
+import type { ProblemCode } from '../../../../src/shared/protocol/problems.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode, ErrorFacts } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';

@@ -1,4 +1,4 @@
-import { decodePointerSegment } from '../../../../src/api/json-pointer.js';
+import { decodePointerSegment } from '../../../../src/shared/protocol/json-pointer.js';
 import type { StandardSchema } from './standard-schema.js';
 import type { ConvertedNode } from './zod-nodes.js';
 

@@ -1,5 +1,5 @@
-import { isConcealed } from '../../../../src/api/concealed.js';
-import type { JsonSchema } from '../../../../src/api/schemas.js';
+import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
+import type { JsonSchema } from '../../../../src/shared/protocol/schemas.js';
 import { isPlainObject } from '../values/deep-copy.js';
 import { beyondRe2, convert, namedKeywords, referenced, treeKeywords, valueKeywords } from './conversion.js';
 import type { Keywords, PublishableSchema } from './conversion.js';

@@ -1,6 +1,6 @@
-import { isConcealed } from '../../../../src/api/concealed.js';
-import { pointerOf } from '../../../../src/api/json-pointer.js';
-import type { SchemaReport, SchemaScope, SchemaViolation } from '../../../../src/api/schemas.js';
+import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
+import { pointerOf } from '../../../../src/shared/protocol/json-pointer.js';
+import type { SchemaReport, SchemaScope, SchemaViolation } from '../../../../src/shared/protocol/schemas.js';
 import { callOptionsOf } from '../check-options.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import { exactJson } from '../exact-json.js';

@@ -1,4 +1,10 @@
-import type { AttachedSchema, JsonSchema, SchemaList, SchemaReport, SchemaScope } from '../../../../src/api/schemas.js';
+import type {
+  AttachedSchema,
+  JsonSchema,
+  SchemaList,
+  SchemaReport,
+  SchemaScope,
+} from '../../../../src/shared/protocol/schemas.js';
 import { queryOf } from '../keys.js';
 import type { Namespace } from '../namespace.js';
 import type { CallOptions } from '../requests/call.js';

@@ -1,4 +1,4 @@
-import { urlPatternStart } from '../../../../src/api/schemas.js';
+import { urlPatternStart } from '../../../../src/shared/protocol/schemas.js';
 
 /** The part of Zod's interface for libraries that is read here. */
 interface ZodNode {

@@ -1,6 +1,6 @@
 /** The entry point of the bundle that uses real timers and clocks whatever the test fakes: see real/globals.ts. */
-import { expiryHeader } from '../../../../src/api/expiry.js';
-import { heartbeatParameter } from '../../../../src/api/failover.js';
+import { expiryHeader } from '../../../../src/shared/protocol/expiry.js';
+import { heartbeatParameter } from '../../../../src/shared/protocol/failover.js';
 import { NodeTransport } from '../transport/node-transport.js';
 import type { Transport } from '../transport/transport.js';
 import type { InMemoryNode } from './in-memory-node.js';

@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
-import { isBareRootSecret } from '../../../../src/api/tokens.js';
-import { decodeFileText, encodingFault } from '../../../../src/files/file-text.js';
-import { readMountedFile } from '../../../../src/files/mounted-files.js';
+import { isBareRootSecret } from '../../../../src/shared/protocol/tokens.js';
+import { decodeFileText, encodingFault } from '../../../../src/shared/io/file-text.js';
+import { readMountedFile } from '../../../../src/shared/io/mounted-files.js';
 import { NodeTransport } from './node-transport.js';
 import type { ScopedTransport, TlsOptions } from './transport.js';
 

@@ -1,4 +1,4 @@
-import type { Item, Written } from '../../../../src/api/answers.js';
+import type { Item, Written } from '../../../../src/shared/protocol/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Reader } from '../reader.js';
 import { jittered } from '../requests/back-off.js';

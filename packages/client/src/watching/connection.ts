@@ -1,5 +1,5 @@
-import type { WatchLine } from '../../../../src/api/answers.js';
-import { heartbeatParameter } from '../../../../src/api/failover.js';
+import type { WatchLine } from '../../../../src/shared/protocol/answers.js';
+import { heartbeatParameter } from '../../../../src/shared/protocol/failover.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';

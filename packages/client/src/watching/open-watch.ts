@@ -1,4 +1,4 @@
-import type { Holder } from '../../../../src/api/answers.js';
+import type { Holder } from '../../../../src/shared/protocol/answers.js';
 import type { WatchClient, WatchContext } from './connection.js';
 import { holderEvents, watchEvents } from './watch.js';
 import type { WatchEvent, WatchOptions } from './watch.js';

@@ -1,4 +1,4 @@
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import type { Runtime } from '../runtime.js';
 import { itemOf } from './watch.js';
 import type { WatchEvent } from './watch.js';

@@ -1,4 +1,4 @@
-import type { Change, Holder, Item, WatchLine } from '../../../../src/api/answers.js';
+import type { Change, Holder, Item, WatchLine } from '../../../../src/shared/protocol/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import { queryOf } from '../keys.js';
 import type { ErrorOptions, LoopOption } from '../lifetime/background-loop.js';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { hasCode, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HeldLock, Holder, WatchEvent } from '../../src/index.js';

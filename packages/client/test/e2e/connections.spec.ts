@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { ProcessCluster, quickBootstrap, stableLeader } from '../../../../test/support/cluster/process-cluster.js';
 import { until } from '../../../../test/support/eventually.js';
 import { RaftdbClient } from '../../src/index.js';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { exactJson, FetchTransport, rawJson } from '../../src/index.js';
 import type { RaftdbClient } from '../../src/index.js';

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import tls from 'node:tls';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { NodeTransport } from '../../src/transport/node-transport.js';
 import { TlsAgent } from '../../src/transport/resettable-agents.js';
 import type { ScopedRequest } from '../../src/transport/transport.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';

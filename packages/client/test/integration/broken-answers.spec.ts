@@ -4,7 +4,7 @@ import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { startNode } from '../../../../src/index.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { AttemptReport, Transport } from '../../src/index.js';
 import { NodeTransport } from '../../src/transport/node-transport.js';

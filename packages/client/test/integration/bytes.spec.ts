@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { exactJson, rawJson } from '../../src/index.js';
 import type { HttpAnswer, JsonFormat, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { problemStatuses } from '../../../../src/api/problems.js';
-import { Random } from '../../../../src/lib/random.js';
+import { problemStatuses } from '../../../../src/shared/protocol/problems.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import { pick } from '../../../../test/support/draw.js';
 import { RaftdbClient, RaftdbError } from '../../src/index.js';
 import type { ErrorCode, Operation } from '../../src/index.js';

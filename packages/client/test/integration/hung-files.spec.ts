@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { FileQueue } from '../../../../src/files/file-queue.js';
+import { FileQueue } from '../../../../src/shared/io/file-queue.js';
 import { hangFile } from '../../../../test/support/hung-file.js';
 import { ConfigCopy } from '../../src/nestjs/config/config-copy.js';
 import { scriptedClient, useVirtualTime } from '../support/scripted-client.js';

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startNode } from '../../../../src/index.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { until } from '../../../../test/support/eventually.js';
 import { exactJson, FetchTransport, listJobs, rawJson, triggerJob } from '../../src/index.js';
 import type { ClientOptions, JobRun, JobWork, RaftdbClient, RunStatus, ScheduleOptions } from '../../src/index.js';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { RaftdbError } from '../../src/index.js';
 import type { HeldLock, RaftdbClient } from '../../src/index.js';
 import { connect } from '../support/clients.js';

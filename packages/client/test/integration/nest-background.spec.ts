@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Cron } from '@nestjs/schedule';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { until } from '../../../../test/support/eventually.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../src/index.js';
 import type { ClientOptions, JsonFormat } from '../../src/index.js';

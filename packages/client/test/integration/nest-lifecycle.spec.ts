@@ -6,7 +6,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import type { FastifyReply } from 'fastify';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { RaftdbClient, RaftdbError } from '../../src/index.js';
 import { attachClient, heldLock, LeaderOnly, OnKeyChange, RaftdbModule, WithLock } from '../../src/nestjs/index.js';
 import type { KeyChange } from '../../src/nestjs/index.js';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { Injectable } from '@nestjs/common';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { RaftdbClient } from '../../src/index.js';
 import { heldLock, LeaderOnly, WithLock } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';

@@ -9,7 +9,7 @@ import { NestFactory } from '@nestjs/core';
 import { Cron, Interval, ScheduleModule } from '@nestjs/schedule';
 import { HealthCheckService, TerminusModule } from '@nestjs/terminus';
 import { z } from 'zod';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, WatchEvent } from '../../src/index.js';
 import {

@@ -6,7 +6,7 @@ import { Injectable } from '@nestjs/common';
 import { Cron } from '@nestjs/schedule';
 import { startNode } from '../../../../src/index.js';
 import type { RunningNode } from '../../../../src/index.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { exactJson, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HttpRequest } from '../../src/index.js';
 import { heldLock, WithLock } from '../../src/nestjs/index.js';

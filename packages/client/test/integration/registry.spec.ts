@@ -2,7 +2,7 @@ import { beforeEach, expect, it, jest } from '@jest/globals';
 import { Global, Module } from '@nestjs/common';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, Discovery } from '../../src/index.js';
 import { RaftdbModule, serviceInstance } from '../../src/nestjs/index.js';

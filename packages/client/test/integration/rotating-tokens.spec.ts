@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals'
 import { eventually } from '../../../../test/support/eventually.js';
 import { startNode } from '../../../../src/index.js';
 import type { RunningNode } from '../../../../src/index.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { inSeconds, TestIssuer } from '../../../../test/support/http/test-issuer.js';
 import { openClient } from '../../../cli/src/connection.js';
 import { syncTokens } from '../../../cli/src/rollout/sync-tokens.js';

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { until } from '../../../../test/support/eventually.js';
 import type { HeldLock, RaftdbClient, SemaphoreOptions } from '../../src/index.js';
 import { connect } from '../support/clients.js';

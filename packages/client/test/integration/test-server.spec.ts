@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { RaftdbClient } from '../../src/index.js';
 import type { WatchEvent } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';

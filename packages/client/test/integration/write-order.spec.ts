@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { batchOperationsMax } from '../../../../src/api/batches.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
-import { Random } from '../../../../src/lib/random.js';
+import { batchOperationsMax } from '../../../../src/shared/protocol/batches.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import { FetchTransport } from '../../src/index.js';
 import type { ClientOptions, HttpRequest, RaftdbClient } from '../../src/index.js';
 import { laneSizes } from '../../src/requests/pools/lanes.js';

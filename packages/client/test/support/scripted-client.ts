@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import { Random } from '../../../../src/lib/random.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions } from '../../src/index.js';
 import { systemRuntime } from '../../src/runtime.js';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { transformFile } from '@swc/core';
-import { makeCertificates } from '../../../../src/commands/make-certificates.js';
+import { makeCertificates } from '../../../../src/raftd/subcommands/make-certificates.js';
 import { LaunchedNode } from '../../../../test/support/cluster/launched-node.js';
 import { until } from '../../../../test/support/eventually.js';
 import { freePorts } from '../../../../test/support/ports.js';

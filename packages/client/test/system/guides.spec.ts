@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
-import { makeCertificates } from '../../../../src/commands/make-certificates.js';
+import { makeCertificates } from '../../../../src/raftd/subcommands/make-certificates.js';
 import { startNode } from '../../../../src/index.js';
 import { freePorts } from '../../../../test/support/ports.js';
 import { blocksOf, commandsOf, readPage } from '../../../../test/support/documented-commands.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { Random } from '../../../../src/lib/random.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import type { RaftdbClient, RaftdbError } from '../../src/index.js';
 import { laneSizes } from '../../src/requests/pools/lanes.js';
 import { outcomeAfter, problem, scriptedClient, silence, useVirtualTime } from '../support/scripted-client.js';

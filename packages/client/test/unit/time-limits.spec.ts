@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { batchOperationsMax } from '../../../../src/api/batches.js';
+import { batchOperationsMax } from '../../../../src/shared/protocol/batches.js';
 import type { HeldLease } from '../../src/index.js';
 import { waitersPerLockMax } from '../../src/requests/pools/named-pools.js';
 import { laneSizes } from '../../src/requests/pools/lanes.js';

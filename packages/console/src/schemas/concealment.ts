@@ -1,6 +1,6 @@
 import { exactJson } from 'raftdb-client';
 import type { AttachedSchema, RaftdbClient } from 'raftdb-client';
-import { isConcealed } from '../../../../src/api/concealed.js';
+import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
 import { readSchemas, schemasIntervalMs } from './use-schemas.js';
 
 /** With `unknown` the schemas could not be read, so the value is concealed as a precaution. */

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { isBareRootSecret } from '../../../../src/api/tokens.js';
+import { isBareRootSecret } from '../../../../src/shared/protocol/tokens.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 import { useAction } from '../ui/use-action.js';
 import { ProviderButtons } from './provider-buttons.js';

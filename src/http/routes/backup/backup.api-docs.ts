@@ -1,7 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiConsumes, ApiOperation, ApiProduces, ApiResponse } from '@nestjs/swagger';
 import { z } from 'zod';
-import { revisionBump, revisionBumpMax } from '../../../lib/revision-bump.js';
+import { revisionBump, revisionBumpMax } from '../../../shared/rules/revision-bump.js';
 import {
   ApiIdempotency,
   ApiJsonResponse,

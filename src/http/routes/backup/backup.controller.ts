@@ -2,9 +2,9 @@ import { Readable } from 'node:stream';
 import { Controller, Get, Inject, Post, Req } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import type { FastifyRequest } from 'fastify';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
-import { revisionBump, revisionBumpMax } from '../../../lib/revision-bump.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
+import { revisionBump, revisionBumpMax } from '../../../shared/rules/revision-bump.js';
 import { BackupService } from '../../../services/backup/backup.service.js';
 import { RestoreService } from '../../../services/backup/restore.service.js';
 import {

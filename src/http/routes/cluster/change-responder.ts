@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { Membership } from '../../../api/cluster.js';
-import { expiryHeader } from '../../../api/expiry.js';
+import type { Membership } from '../../../shared/protocol/cluster.js';
+import { expiryHeader } from '../../../shared/protocol/expiry.js';
 import { MemberClient } from '../../../cluster/client/member-client.js';
 import type { ForwardedChange } from '../../../cluster/client/member-client.js';
 import { joined } from '../../../cluster/dto/members.dto.js';

@@ -1,7 +1,7 @@
 import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
 import type { z } from 'zod';
-import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
+import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../shared/protocol/cluster.js';
 import { levelHeader } from '../../../cluster/client/member-request.js';
 import { ClusterService } from '../../../cluster/cluster.service.js';
 import { peerReportSchema } from '../../../cluster/dto/bootstrap.dto.js';
@@ -21,7 +21,7 @@ import { MembershipService } from '../../../cluster/membership/membership.servic
 import { recoverySchema } from '../../../cluster/recovery/recovery.dto.js';
 import { RecoveryStatusService } from '../../../cluster/recovery/recovery-status.service.js';
 import { WarningService } from '../../../cluster/warnings/warning.service.js';
-import { decodeText } from '../../../lib/bytes.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
 import {
   ApiExpiry,
   ApiJsonResponse,

@@ -1,5 +1,5 @@
-import { formatAddress, isWildcardHost, parseAddress, parseBind } from '../../../lib/address.js';
-import { decodeText } from '../../../lib/bytes.js';
+import { formatAddress, isWildcardHost, parseAddress, parseBind } from '../../../shared/lib/address.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
 import type { StoredValue } from '../../../state-machine/index.js';
 
 export interface ScrapeTarget {

@@ -16,7 +16,7 @@ import {
   RoutePolicy,
 } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
-import { Metrics } from '../../../metrics/metrics.js';
+import { Metrics } from '../../../platform/metrics/metrics.js';
 import { ProbeService } from '../../../services/health/probe.service.js';
 import { healthCheckSchema, Readiness } from '../../../cluster/status/readiness.js';
 

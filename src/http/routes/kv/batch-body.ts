@@ -1,6 +1,6 @@
-import { batchOperationsMax } from '../../../api/batches.js';
+import { batchOperationsMax } from '../../../shared/protocol/batches.js';
 import type { KeyRead } from '../../../services/kv/key.service.js';
-import { valueDepthMax } from '../../../lib/limits.js';
+import { valueDepthMax } from '../../../shared/rules/limits.js';
 import type { BatchWrite, Condition, Fence } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { QueryParameters } from '../../index.js';

@@ -1,4 +1,4 @@
-import { problemStatuses } from '../../../api/problems.js';
+import { problemStatuses } from '../../../shared/protocol/problems.js';
 import type { WriteOutcome } from '../../../services/kv/batch.service.js';
 import type { ReadOutcome } from '../../../services/kv/key.service.js';
 import { itemJson, lifetimeJson, jsonLength } from '../../../state-machine/index.js';

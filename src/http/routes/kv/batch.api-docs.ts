@@ -1,7 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation } from '@nestjs/swagger';
 import { z } from 'zod';
-import { batchOperationsMax } from '../../../api/batches.js';
+import { batchOperationsMax } from '../../../shared/protocol/batches.js';
 import {
   ApiFenceCluster,
   ApiIdempotency,

@@ -1,7 +1,7 @@
 import { Controller, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { KeyService } from '../../../services/kv/key.service.js';
 import { ApiRequestId, jsonResponse, LeaderRouting, ParsedRequest, RoutePolicy } from '../../index.js';
 import type { ApiRequest, HttpResponse } from '../../index.js';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Count, Deleted, DeletionPage } from '../../../api/answers.js';
+import type { Count, Deleted, DeletionPage } from '../../../shared/protocol/answers.js';
 import type { WriteResult } from '../../../services/kv/key.service.js';
 import { itemJson, lifetimeJson, valueJson } from '../../../state-machine/index.js';
 import type { FolderResult, Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';

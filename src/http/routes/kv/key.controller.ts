@@ -1,7 +1,7 @@
 import { Controller, Delete, Get, Head, Inject, Post, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
 import { Admission } from '../../../services/gateway/admission.js';
 import { KeyService } from '../../../services/kv/key.service.js';

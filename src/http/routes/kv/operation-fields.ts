@@ -1,4 +1,4 @@
-import { decodeText } from '../../../lib/bytes.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
 import type { Increment, LeaseId, Lifetime, PutLifetime, Value } from '../../../state-machine/index.js';
 import { checkedLockName } from '../shared/fence.js';
 import {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { isUtf8 } from 'node:buffer';
-import { decodeText, encodeText } from '../../../lib/bytes.js';
+import { decodeText, encodeText } from '../../../shared/lib/bytes.js';
 import type { Value } from '../../../state-machine/index.js';
 import { copyIfCapacity, joinIfCapacity } from '../../index.js';
 import type { HttpResponse, ApiRequest, HeaderList } from '../../index.js';

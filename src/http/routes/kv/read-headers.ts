@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
 import type { HeaderList } from '../../index.js';

@@ -6,7 +6,7 @@ import {
   transactionDepthMax,
   transactionOperationsMax,
   valueDepthMax,
-} from '../../../lib/limits.js';
+} from '../../../shared/rules/limits.js';
 import { conflictOf } from '../../../state-machine/index.js';
 import type { LeaseId, Operation, Transaction, TransactionCondition } from '../../../state-machine/index.js';
 import {

@@ -1,7 +1,7 @@
 import { Controller, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { Admission } from '../../../services/gateway/admission.js';
 import { TxnService } from '../../../services/kv/txn.service.js';
 import type { Result } from '../../../state-machine/index.js';

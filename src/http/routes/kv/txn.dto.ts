@@ -1,5 +1,9 @@
 import { z } from 'zod';
-import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from '../../../lib/limits.js';
+import {
+  transactionConditionsMax,
+  transactionDepthMax,
+  transactionOperationsMax,
+} from '../../../shared/rules/limits.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import { incrementDescription, incrementedSchema, incrementFields } from './increment.api-docs.js';

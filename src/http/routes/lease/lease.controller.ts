@@ -1,8 +1,8 @@
 import { Controller, Delete, Get, Inject, Param, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import type { z } from 'zod';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { LEASES_PER_PAGE_MAX, LeaseService } from '../../../services/lease/lease.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
 import { ApiRequestId, JsonBody, jsonResponse, ParsedRequest, RoutePolicy } from '../../index.js';

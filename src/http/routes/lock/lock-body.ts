@@ -1,6 +1,6 @@
-import { encodeText } from '../../../lib/bytes.js';
+import { encodeText } from '../../../shared/lib/bytes.js';
 import type { LockRequest } from '../../../services/lock/lock-request.js';
-import { valueDepthMax } from '../../../lib/limits.js';
+import { valueDepthMax } from '../../../shared/rules/limits.js';
 import { Fields, problemAt, rootOf, textOf, textOrEmpty, valueOf } from '../shared/fields.js';
 import { requireSize } from '../shared/key-body.js';
 import { parseLease, parseTtl } from '../shared/lifetime.js';

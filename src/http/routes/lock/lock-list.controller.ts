@@ -1,7 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import type { LockPage } from '../../../api/answers.js';
+import type { LockPage } from '../../../shared/protocol/answers.js';
 import { LockListService } from '../../../services/lock/lock-list.service.js';
 import {
   HttpResponse,

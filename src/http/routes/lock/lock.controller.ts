@@ -1,7 +1,7 @@
 import { Controller, Delete, Get, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { holderJson } from '../../../services/lock/holder-json.js';
 import { LockService } from '../../../services/lock/lock.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';

@@ -1,7 +1,7 @@
-import type { SchemaScope } from '../../../api/schemas.js';
-import { decodeText } from '../../../lib/bytes.js';
-import { valueDepthMax } from '../../../lib/limits.js';
-import { scanValue } from '../../../lib/json/json-scanner.js';
+import type { SchemaScope } from '../../../shared/protocol/schemas.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
+import { valueDepthMax } from '../../../shared/rules/limits.js';
+import { scanValue } from '../../../shared/lib/json/json-scanner.js';
 import { schemaBytesMax } from '../../../state-machine/index.js';
 import type { Schema } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';

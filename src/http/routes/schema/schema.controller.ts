@@ -1,7 +1,7 @@
 import { Controller, Delete, Get, Inject, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { SchemaService } from '../../../services/schema/schema.service.js';
 import type { Idempotency, Schema } from '../../../state-machine/index.js';
 import {

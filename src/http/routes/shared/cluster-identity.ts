@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../../consensus/raft.service.js';
-import { isSameCluster } from '../../../lib/cluster-epoch.js';
+import { isSameCluster } from '../../../shared/rules/cluster-epoch.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest, HeaderList } from '../../index.js';
 

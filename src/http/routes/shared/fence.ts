@@ -1,4 +1,4 @@
-import { validateLockName } from '../../../lib/keys.js';
+import { validateLockName } from '../../../shared/rules/keys.js';
 import type { Fence } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';

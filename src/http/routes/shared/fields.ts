@@ -1,8 +1,8 @@
 import { Problem } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { decodeText } from '../../../lib/bytes.js';
-import { oneLine } from '../../../lib/one-line.js';
-import { decodeString } from '../../../lib/json/json-scanner.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
+import { oneLine } from '../../../shared/lib/one-line.js';
+import { decodeString } from '../../../shared/lib/json/json-scanner.js';
 import { scanOutline } from '../../../state-machine/index.js';
 import type { JsonOutlineOptions, JsonPart, JsonPath } from '../../../state-machine/index.js';
 import { faultText } from './key-body.js';

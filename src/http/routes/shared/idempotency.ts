@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { retentionMarginMs } from '../../../api/retries.js';
+import { retentionMarginMs } from '../../../shared/protocol/retries.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
-import { durationMs } from '../../../lib/duration.js';
+import { durationMs } from '../../../shared/lib/duration.js';
 import { isIdempotencyKey } from '../../../state-machine/index.js';
 import type { Idempotency } from '../../../state-machine/index.js';
 

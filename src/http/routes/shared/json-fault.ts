@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { decodeText } from '../../../lib/bytes.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
 
 /** Common mistakes in JSON, by the text at which it becomes invalid. */
 const causes: readonly (readonly [begins: RegExp, cause: string])[] = [

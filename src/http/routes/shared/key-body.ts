@@ -1,12 +1,12 @@
 import { Problem } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { oneLine } from '../../../lib/one-line.js';
-import { arePlainWithin } from '../../../lib/packed-entries.js';
-import type { Entries } from '../../../lib/packed-entries.js';
-import { valueBytesMax as storableBytesMax, valueDepthMax } from '../../../lib/limits.js';
-import { keyBytesMax, validateKey } from '../../../lib/keys.js';
-import { scanMembers, scanValue } from '../../../lib/json/json-scanner.js';
-import type { JsonFault } from '../../../lib/json/json-scanner.js';
+import { oneLine } from '../../../shared/lib/one-line.js';
+import { arePlainWithin } from '../../../shared/lib/packed-entries.js';
+import type { Entries } from '../../../shared/lib/packed-entries.js';
+import { valueBytesMax as storableBytesMax, valueDepthMax } from '../../../shared/rules/limits.js';
+import { keyBytesMax, validateKey } from '../../../shared/rules/keys.js';
+import { scanMembers, scanValue } from '../../../shared/lib/json/json-scanner.js';
+import type { JsonFault } from '../../../shared/lib/json/json-scanner.js';
 import { describeFault } from './json-fault.js';
 
 /** Characters of a key that a refusal shows. */

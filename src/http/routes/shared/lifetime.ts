@@ -1,4 +1,4 @@
-import { durationMs } from '../../../lib/duration.js';
+import { durationMs } from '../../../shared/lib/duration.js';
 import { ttlMsMax, ttlMsMin } from '../../../state-machine/index.js';
 import type { LeaseId, Lifetime } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';

@@ -1,7 +1,7 @@
 import type { ReadLevel } from '../../../consensus/raft.service.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
-import { validateKey, validatePrefix } from '../../../lib/keys.js';
-import type { KeyCheck } from '../../../lib/keys.js';
+import { validateKey, validatePrefix } from '../../../shared/rules/keys.js';
+import type { KeyCheck } from '../../../shared/rules/keys.js';
 import { Problem } from '../../index.js';
 import type { QueryParameters } from '../../index.js';
 

@@ -1,8 +1,8 @@
 import { Controller, Delete, Get, HttpCode, Inject, Param, Patch, Post, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import type { z } from 'zod';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
+import { SETTINGS } from '../../../platform/config/config.module.js';
+import type { Settings } from '../../../platform/config/table/settings.js';
 import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
 import { AuthStatusService } from '../../../cluster/status/auth-status.service.js';
 import { digestOf, sessionSecretOf } from '../../../services/auth/credentials.js';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
-import { validateKey, validatePrefix } from '../../../lib/keys.js';
+import { validateKey, validatePrefix } from '../../../shared/rules/keys.js';
 import { rootTokenId, rulesPerTokenMax } from '../../../state-machine/index.js';
 
 const access = z.enum(['read', 'write']).meta({ description: '`write` includes `read`.' });

@@ -1,4 +1,4 @@
-import { ByteWriter, encodeText } from '../../../lib/bytes.js';
+import { ByteWriter, encodeText } from '../../../shared/lib/bytes.js';
 import type {
   EventChange,
   EventContents,

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
-import { decodeText } from '../../../lib/bytes.js';
-import { Deferred } from '../../../lib/deferred.js';
+import { decodeText } from '../../../shared/lib/bytes.js';
+import { Deferred } from '../../../shared/lib/deferred.js';
 import { HttpResponse, JSON_CONTENT_TYPE, Problem } from '../../index.js';
 import type { HeaderList } from '../../index.js';
 import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';

@@ -1,4 +1,4 @@
-import { heartbeatParameter } from '../../../api/failover.js';
+import { heartbeatParameter } from '../../../shared/protocol/failover.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
 import type { WatchRequest } from '../../../services/watch/watch-begin.js';
 import { Problem } from '../../index.js';

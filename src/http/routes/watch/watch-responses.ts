@@ -1,4 +1,4 @@
-import { heartbeatHeader } from '../../../api/failover.js';
+import { heartbeatHeader } from '../../../shared/protocol/failover.js';
 import type { EventSink } from '../../../services/watch/hub/reader.js';
 import { watchTickMs } from '../../../services/watch/watch.service.js';
 import type { AdmittedWatch } from '../../../services/watch/watch.service.js';

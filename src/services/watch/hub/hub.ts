@@ -1,5 +1,5 @@
-import { assert } from '../../../lib/assert.js';
-import type { Scheduler } from '../../../ports/scheduler.port.js';
+import { assert } from '../../../shared/lib/assert.js';
+import type { Scheduler } from '../../../consensus/ports/scheduler.port.js';
 import { Position } from './position.js';
 import { Reader } from './reader.js';
 import type { EventSink } from './reader.js';

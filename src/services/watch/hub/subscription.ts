@@ -1,4 +1,4 @@
-import { coveringPrefix, floorIndex, widestPrefixes } from '../../../lib/sorted-strings.js';
+import { coveringPrefix, floorIndex, widestPrefixes } from '../../../shared/lib/sorted-strings.js';
 import type { EventContents, EventFormat } from './event-encoder.js';
 
 /** What a reader wants to hear of. */

@@ -6,8 +6,8 @@ import {
   readU53,
   textBytes,
   writeU53,
-} from '../../../lib/bytes.js';
-import { validateKey } from '../../../lib/keys.js';
+} from '../../../shared/lib/bytes.js';
+import { validateKey } from '../../../shared/rules/keys.js';
 import type { DeletionReason } from '../../commands/results.js';
 import { requireValid } from '../../commands/value-codec.js';
 import { isVisibleAscii, tokenTextLengthMax } from '../../commands/visible-ascii.js';

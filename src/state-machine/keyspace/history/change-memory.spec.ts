@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { writeU53 } from '../../../lib/bytes.js';
+import { writeU53 } from '../../../shared/lib/bytes.js';
 import { revisionAt } from './change-format.js';
 import { ChangeMemory } from './change-memory.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Random } from '../../../lib/random.js';
+import { Random } from '../../../shared/lib/random.js';
 import { Deletions } from './deletions.js';
 
 test('has the newest deletion of each key as long as the history has it', () => {

@@ -1,4 +1,4 @@
-import { textBytes } from '../../../lib/bytes.js';
+import { textBytes } from '../../../shared/lib/bytes.js';
 import type { KeyWrite } from '../../commands/transactions.js';
 import type { KeyRecord } from './key-record.js';
 

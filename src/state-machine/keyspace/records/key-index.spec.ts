@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { at } from '../../../lib/assert.js';
-import { Random } from '../../../lib/random.js';
-import { textHash } from '../../../lib/text-hash.js';
+import { at } from '../../../shared/lib/assert.js';
+import { Random } from '../../../shared/lib/random.js';
+import { textHash } from '../../../shared/lib/text-hash.js';
 import { KeyIndex } from './key-index.js';
 import { prefixRange } from './key-order.js';
 import { KeyTotals } from './key-leaf.js';

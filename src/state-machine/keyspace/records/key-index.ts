@@ -1,5 +1,5 @@
-import { assert, at } from '../../../lib/assert.js';
-import { floorIndex } from '../../../lib/sorted-strings.js';
+import { assert, at } from '../../../shared/lib/assert.js';
+import { floorIndex } from '../../../shared/lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
 import type { IndexedRecords } from './key-leaf.js';
 import { isBelowEnd, prefixRange } from './key-order.js';

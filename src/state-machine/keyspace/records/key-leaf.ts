@@ -1,5 +1,5 @@
-import { at } from '../../../lib/assert.js';
-import { textHash } from '../../../lib/text-hash.js';
+import { at } from '../../../shared/lib/assert.js';
+import { textHash } from '../../../shared/lib/text-hash.js';
 import type { RecordSummary, Slot } from './record-slab.js';
 import { Checksum } from '../../tables/state-checksum.js';
 

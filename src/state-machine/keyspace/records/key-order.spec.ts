@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { encodeText } from '../../../lib/bytes.js';
+import { encodeText } from '../../../shared/lib/bytes.js';
 import { endOfPrefix, fromOrderedForm, toOrderedForm } from './key-order.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
 

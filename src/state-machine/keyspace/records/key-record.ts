@@ -1,5 +1,5 @@
-import { decodeTextAt, MalformedBytesError, readU53, writeU53 } from '../../../lib/bytes.js';
-import { validateKey } from '../../../lib/keys.js';
+import { decodeTextAt, MalformedBytesError, readU53, writeU53 } from '../../../shared/lib/bytes.js';
+import { validateKey } from '../../../shared/rules/keys.js';
 import { requireValid, requireValueLength } from '../../commands/value-codec.js';
 
 /*

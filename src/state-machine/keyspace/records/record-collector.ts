@@ -1,4 +1,4 @@
-import { at } from '../../../lib/assert.js';
+import { at } from '../../../shared/lib/assert.js';
 import type { KeyLeaf } from './key-leaf.js';
 import type { KeyLifetimes } from './key-lifetimes.js';
 import type { RecordMemory } from './record-memory.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeText, textBytes } from '../../../lib/bytes.js';
-import { Random } from '../../../lib/random.js';
+import { encodeText, textBytes } from '../../../shared/lib/bytes.js';
+import { Random } from '../../../shared/lib/random.js';
 import { readKeyRecord } from '../../../../test/support/state-machine/read-key-record.js';
 import { toOrderedForm } from './key-order.js';
 import type { KeyRecord } from './key-record.js';

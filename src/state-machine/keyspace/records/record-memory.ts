@@ -1,4 +1,4 @@
-import { assert, at } from '../../../lib/assert.js';
+import { assert, at } from '../../../shared/lib/assert.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { readRecordBytes, recordBytes } from './record-slab.js';
 import type { HeldRecord, RecordHead, RecordSlab, RecordSummary, Slot } from './record-slab.js';

@@ -1,4 +1,4 @@
-import { decodeTextAt, readU53, putAscii, putText, writeU53 } from '../../../lib/bytes.js';
+import { decodeTextAt, readU53, putAscii, putText, writeU53 } from '../../../shared/lib/bytes.js';
 import type { StoredValue } from '../../commands/results.js';
 import { keyCost } from './key-cost.js';
 import { toOrderedForm } from './key-order.js';

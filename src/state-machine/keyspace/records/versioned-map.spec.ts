@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { ByteReader, decodeText, encodeText } from '../../../lib/bytes.js';
-import { Random } from '../../../lib/random.js';
+import { ByteReader, decodeText, encodeText } from '../../../shared/lib/bytes.js';
+import { Random } from '../../../shared/lib/random.js';
 import { readKeyRecord } from '../../../../test/support/state-machine/read-key-record.js';
 import { CurrentView } from '../current-view.js';
 import { VersionedMap } from './versioned-map.js';

@@ -1,4 +1,4 @@
-import { textBytes } from '../../../lib/bytes.js';
+import { textBytes } from '../../../shared/lib/bytes.js';
 import type { LeaseId } from '../../commands/lifetimes.js';
 import type { ChangeObserver } from './change-observer.js';
 import { keyCost } from './key-cost.js';

@@ -1,5 +1,5 @@
-import { textBytes } from '../../../lib/bytes.js';
-import type { ByteReader, ByteWriter } from '../../../lib/bytes.js';
+import { textBytes } from '../../../shared/lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../../shared/lib/bytes.js';
 import type { DeletionReason, KeyChange, StoredValue } from '../../commands/results.js';
 import { requireIntact } from '../../tables/snapshot-records.js';
 import { EntryHasher } from '../../tables/state-checksum.js';

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it, test } from '@jest/globals';
-import { encodeText } from '../../../../src/lib/bytes.js';
-import { backupPieces } from '../../../../src/backup/backup-file.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
+import { backupPieces } from '../../../../src/backup-format/backup-file.js';
 import {
   NoLeaderError,
   OutcomeUnknownError,
   ShuttingDownError,
   StorageFullError,
 } from '../../../../src/consensus/callers/consensus.errors.js';
-import { at } from '../../../../src/lib/assert.js';
-import { NodeLifecycle } from '../../../../src/lifecycle/node-lifecycle.js';
+import { at } from '../../../../src/shared/lib/assert.js';
+import { NodeLifecycle } from '../../../../src/platform/lifecycle/node-lifecycle.js';
 import { KeyValueStore, decodeCommand, encodeCommand } from '../../../../src/state-machine/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';

@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { lengthBytes, preambleBytes } from '../../../../src/backup/backup-file.js';
+import { lengthBytes, preambleBytes } from '../../../../src/backup-format/backup-file.js';
 import { sessionCookie } from '../../../../src/http/requests/credentials.js';
-import { ByteReader } from '../../../../src/lib/bytes.js';
+import { ByteReader } from '../../../../src/shared/lib/bytes.js';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
 import { digestOf } from '../../../../src/services/auth/credentials.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';

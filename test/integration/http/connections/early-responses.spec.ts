@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../../../packages/client/src/index.js';
-import { exportAgent } from '../../../../src/telemetry/traces/export-agent.js';
+import { exportAgent } from '../../../../src/http/telemetry/traces/export-agent.js';
 import { Testbed } from '../../../support/connections/testbed.js';
 import { SecureClient } from '../../../support/http/secure-client.js';
 import { listenOnLoopback } from '../../../support/ports.js';

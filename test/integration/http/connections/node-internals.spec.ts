@@ -14,7 +14,7 @@ import {
   isWriteBlocked,
   pendingResponseOf,
 } from '../../../../src/http/connections/node-internals.js';
-import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 
 const request = 'GET / HTTP/1.1\r\nhost: localhost\r\n\r\n';

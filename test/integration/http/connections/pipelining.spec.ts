@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { Gateway } from '../../../../src/services/gateway/gateway.js';
 import { kept } from '../../../support/kept.js';
 import { startHttp } from '../../../support/http/http-harness.js';

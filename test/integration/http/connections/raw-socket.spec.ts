@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 import { once } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../../src/lib/bytes.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { expect, it, jest } from '@jest/globals';
 import { endResponse } from '../../../../src/http/responses/end-response.js';
-import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 import { valid } from '../../../support/tls-folder.js';
 

@@ -1,6 +1,6 @@
-import type { Lease, Lock } from '../../../../src/api/answers.js';
-import type { CreatedToken } from '../../../../src/api/tokens.js';
-import { SMALL_BODY_BYTES } from '../../../../src/http/connections/byte-budget.js';
+import type { Lease, Lock } from '../../../../src/shared/protocol/answers.js';
+import type { CreatedToken } from '../../../../src/shared/protocol/tokens.js';
+import { SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
 import { requestOf } from '../../../support/http/api-operations.js';
 import { bearer } from '../../../support/http/token-node.js';
 import type { TokenNode } from '../../../support/http/token-node.js';

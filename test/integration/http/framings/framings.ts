@@ -1,4 +1,4 @@
-import { assert } from '../../../../src/lib/assert.js';
+import { assert } from '../../../../src/shared/lib/assert.js';
 import type { Wire, WireResponse } from './wire.js';
 
 /** What a request means, however it travels. */

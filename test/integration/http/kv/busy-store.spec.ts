@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import { encodeText } from '../../../../src/lib/bytes.js';
-import { Steps } from '../../../../src/lib/steps.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
+import { Steps } from '../../../../src/shared/lib/steps.js';
 import { expectedResponseBytes } from '../../../../src/services/kv/txn-response-size.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { encodeText } from '../../../../src/lib/bytes.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';

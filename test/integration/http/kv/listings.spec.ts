@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../../../packages/client/src/index.js';
 import type { LeasePage } from '../../../../packages/client/src/index.js';
-import type { Lease, Lock } from '../../../../src/api/answers.js';
+import type { Lease, Lock } from '../../../../src/shared/protocol/answers.js';
 import { listings, modelListing, names } from '../../../support/state-machine/folder-model.js';
 import { passTime } from '../../../support/http/http-harness.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import type { LeasePage, LockPage } from '../../../../src/api/answers.js';
-import { encodeText } from '../../../../src/lib/bytes.js';
+import type { LeasePage, LockPage } from '../../../../src/shared/protocol/answers.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import { encodeCommand, keysPerLeaseMax } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';
 import { VersionedMap } from '../../../../src/state-machine/keyspace/records/versioned-map.js';

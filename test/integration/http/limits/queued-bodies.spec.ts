@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { ResponseBuffer } from '../../../../src/http/connections/response-buffer.js';
 import type { RestServer } from '../../../../src/http/server/rest-server.js';
-import { Scheduler } from '../../../../src/ports/scheduler.port.js';
+import { Scheduler } from '../../../../src/consensus/ports/scheduler.port.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 import { listenOnLoopback } from '../../../support/ports.js';

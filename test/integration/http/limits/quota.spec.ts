@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { withinTime } from '../../../../src/consensus/callers/within-time.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { MemoryGuard } from '../../../../src/services/quota/memory-guard.js';
 import { QuotaService } from '../../../../src/services/quota/quota.service.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';

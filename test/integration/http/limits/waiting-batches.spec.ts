@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { Admission } from '../../../../src/services/gateway/admission.js';
 import { until } from '../../../support/eventually.js';
 import { asking, startHttp } from '../../../support/http/http-harness.js';

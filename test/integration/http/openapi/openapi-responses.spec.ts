@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
-import type { Lease, Lock } from '../../../../src/api/answers.js';
-import type { CreatedToken } from '../../../../src/api/tokens.js';
+import type { Lease, Lock } from '../../../../src/shared/protocol/answers.js';
+import type { CreatedToken } from '../../../../src/shared/protocol/tokens.js';
 import {
   NoLeaderError,
   NoMemberError,

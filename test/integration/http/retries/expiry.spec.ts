@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import type { Settings } from '../../../../src/config/table/settings.js';
+import type { Settings } from '../../../../src/platform/config/table/settings.js';
 import {
   OutcomeUnknownError,
   OverloadedError,

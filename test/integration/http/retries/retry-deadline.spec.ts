@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { retentionMarginMs } from '../../../../src/api/retries.js';
+import { retentionMarginMs } from '../../../../src/shared/protocol/retries.js';
 import { MonotonicClock } from '../../../../src/consensus/loop/monotonic-clock.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { queueMsMax } from '../../../../src/services/context/request-context.js';
 import { Admission } from '../../../../src/services/gateway/admission.js';
 import { ENGINE } from '../../../../src/services/validation/engine.js';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { RestoreService } from '../../../../src/services/backup/restore.service.js';
-import { Deferred } from '../../../../src/lib/deferred.js';
+import { Deferred } from '../../../../src/shared/lib/deferred.js';
 import { LeaseService } from '../../../../src/services/lease/lease.service.js';
 import { LockService } from '../../../../src/services/lock/lock.service.js';
 import { WatchService } from '../../../../src/services/watch/watch.service.js';

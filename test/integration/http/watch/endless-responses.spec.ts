@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { assert } from '../../../../src/lib/assert.js';
+import { assert } from '../../../../src/shared/lib/assert.js';
 import { HttpResponse } from '../../../../src/http/index.js';
 import { HttpAdapter } from '../../../../src/http/http-adapter.js';
 import { startHttp } from '../../../support/http/http-harness.js';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { encodeText } from '../../../../src/lib/bytes.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import { WatchHub } from '../../../../src/services/watch/hub/hub.js';
 import { encodeCommand } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';

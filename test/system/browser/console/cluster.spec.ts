@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
-import type { Cluster } from '../../../../src/api/cluster.js';
+import type { Cluster } from '../../../../src/shared/protocol/cluster.js';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, insecureHost, mebibyte, rootToken } from '../../../support/browser/console-cluster.js';
 import { withPrefixProxy } from './prefix-proxy.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { rawJson } from '../../../../packages/client/src/index.js';
-import type { Lease } from '../../../../src/api/answers.js';
+import type { Lease } from '../../../../src/shared/protocol/answers.js';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, mebibyte } from '../../../support/browser/console-cluster.js';
 

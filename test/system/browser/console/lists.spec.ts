@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { Lease } from '../../../../src/api/answers.js';
+import type { Lease } from '../../../../src/shared/protocol/answers.js';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, numbered } from '../../../support/browser/console-cluster.js';
 

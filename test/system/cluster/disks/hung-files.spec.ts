@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { makeCertificates } from '../../../../src/commands/make-certificates.js';
+import { makeCertificates } from '../../../../src/raftd/subcommands/make-certificates.js';
 import type { NodeProcess } from '../../../support/cluster/node-process.js';
 import { ProcessCluster, quickBootstrap, stableLeader } from '../../../support/cluster/process-cluster.js';
 import { newKey, TestIssuer } from '../../../support/http/test-issuer.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
 

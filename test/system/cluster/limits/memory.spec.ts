@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import type { Cluster, QuotaUsage } from '../../../../src/api/cluster.js';
+import type { Cluster, QuotaUsage } from '../../../../src/shared/protocol/cluster.js';
 import { ProcessCluster } from '../../../support/cluster/process-cluster.js';
 
 const MIB = 2 ** 20;

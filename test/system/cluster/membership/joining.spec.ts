@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
-import { Random } from '../../../../src/lib/random.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import { Network } from '../../../tools/chaos/network/network.js';
 import { read, tryPut } from '../../../support/http/http-client.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';

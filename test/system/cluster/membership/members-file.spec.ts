@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { read, tryPut } from '../../../support/http/http-client.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import type { ClusterView } from '../../../support/cluster/process-cluster.js';

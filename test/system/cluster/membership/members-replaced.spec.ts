@@ -2,7 +2,7 @@ import { cp, mkdir, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../../support/cluster/process-cluster.js';
 import { startExcluded } from '../../../support/cluster/excluded-node.js';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { until } from '../../../support/eventually.js';
 import { freePorts } from '../../../support/ports.js';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { read, tryPut } from '../../../support/http/http-client.js';
 import {
   HostedNode,

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../support/ports.js';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { NodeProcess } from '../../../support/cluster/node-process.js';
 import { hasProgram, mayRun } from '../../../support/optional.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { blocksOf } from '../../../support/documented-commands.js';
 import { Nginx, describeWithNginx } from '../../../support/http/nginx.js';
 import type { NodeProcess } from '../../../support/cluster/node-process.js';

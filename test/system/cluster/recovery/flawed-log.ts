@@ -1,5 +1,5 @@
 import { DataSource } from 'typeorm';
-import { encodeText } from '../../../../src/lib/bytes.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import { decodeCommand, encodeCommand } from '../../../../src/state-machine/index.js';
 import type { Entry } from '../../../../src/raft/index.js';
 import { decodeBatch, encodeBatches } from '../../../../src/storage/sql/batch-codec.js';

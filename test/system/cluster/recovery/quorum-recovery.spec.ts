@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { cp, readFile, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { read, tryPut } from '../../../support/http/http-client.js';
 import { NodeProcess, raftd } from '../../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../../support/cluster/process-cluster.js';

@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import { withStores } from '../../../../src/commands/offline.js';
-import { startNextEpoch } from '../../../../src/commands/recover-data.js';
+import { withStores } from '../../../../src/raftd/subcommands/offline.js';
+import { startNextEpoch } from '../../../../src/raftd/subcommands/recover-data.js';
 import { storageOptions } from '../../../../src/storage/storage.config.js';
 import { bootstrapWrite } from '../../../../src/consensus/start/bootstrap.js';
-import { encodeText } from '../../../../src/lib/bytes.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import type { Entry } from '../../../../src/raft/index.js';
 import { encodeCommand, KeyValueStore } from '../../../../src/state-machine/index.js';
 import type { Command } from '../../../../src/state-machine/index.js';

@@ -1,4 +1,4 @@
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { Applications } from '../cluster/applications.js';
 import { nowMs } from '../holders/settings.js';
 import { hostOf } from '../site/certificates.js';

@@ -1,4 +1,4 @@
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 
 /** Something that showed at `end` that the store had reached a revision. */
 export interface Sighting {

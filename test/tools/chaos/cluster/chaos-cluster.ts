@@ -1,8 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeStatus } from '../../../../src/api/cluster.js';
-import { at } from '../../../../src/lib/assert.js';
+import type { NodeStatus } from '../../../../src/shared/protocol/cluster.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { freePorts } from '../../../support/ports.js';
 import type { ChaosDatabase } from '../database/chaos-database.js';
 import type { Network } from '../network/network.js';

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { assert } from '../../../../src/lib/assert.js';
+import { assert } from '../../../../src/shared/lib/assert.js';
 import { Failpoints } from '../../../support/cluster/failpoints.js';
 import { LaunchedNode } from '../../../support/cluster/launched-node.js';
 import { hostOf } from '../site/certificates.js';

@@ -7,7 +7,7 @@ import { hasCode, RaftdbClient, RaftdbError } from 'raftdb-client';
 import type { HeldLock } from 'raftdb-client';
 import { heldLock, RaftdbModule, WithLock } from 'raftdb-client/nestjs';
 import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
-import { Random } from '../../../../src/lib/random.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import { exponential, pick, spread } from '../../../support/draw.js';
 import type { ApplicationArgument } from '../cluster/applications.js';
 import { observeWork } from './observe-work.js';

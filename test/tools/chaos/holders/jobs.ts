@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import { environmentWithoutSettings } from '../../../support/cluster/launched-node.js';
 import { pick, pickWeighted, spread } from '../../../support/draw.js';
 import { interruptibleSleep } from '../schedule.js';

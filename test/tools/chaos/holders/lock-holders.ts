@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { exponential, pick, shuffled } from '../../../support/draw.js';
 import { Applications } from '../cluster/applications.js';
 import { passing } from '../network/link.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import { readDialler } from './dialler.js';
 import { Link, passing } from './link.js';
 import type { LinkMode } from './link.js';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import type { Link } from './link.js';
 
 /** Bytes that a link keeps of one connection before it reads no more of it. */

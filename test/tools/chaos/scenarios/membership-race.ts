@@ -1,4 +1,4 @@
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import type { ChaosStage } from '../chaos-stage.js';
 import type { ChaosNode } from '../cluster/chaos-node.js';
 import { passing } from '../network/link.js';

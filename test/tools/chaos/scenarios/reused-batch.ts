@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { passing } from '../network/link.js';
 import { readKey } from '../workload/reads.js';
 import { putKey } from '../workload/writes.js';

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { validFor } from '../../../../src/commands/make-certificates.js';
-import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
-import type { IssuedCertificate } from '../../../../src/tls/issue-certificates.js';
+import { validFor } from '../../../../src/raftd/subcommands/make-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
+import type { IssuedCertificate } from '../../../../src/platform/tls/issue-certificates.js';
 import { replaceFile } from './replace-file.js';
 
 /** The host name of a node or a service. Every name resolves to 127.0.0.1. */

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { pick, shuffled } from '../../../support/draw.js';
 import { WriteIndex } from '../checks/write-index.js';
 import { Client } from '../workload/client.js';

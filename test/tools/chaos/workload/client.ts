@@ -1,7 +1,7 @@
 import { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { at } from '../../../../src/lib/assert.js';
-import type { Random } from '../../../../src/lib/random.js';
+import { at } from '../../../../src/shared/lib/assert.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
 import type { ChaosNode } from '../cluster/chaos-node.js';
 import { judge } from './answers.js';

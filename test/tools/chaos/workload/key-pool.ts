@@ -1,5 +1,5 @@
-import { at } from '../../../../src/lib/assert.js';
-import type { Random } from '../../../../src/lib/random.js';
+import { at } from '../../../../src/shared/lib/assert.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 
 /** Operations on a key after which another one takes its place. */
 const operationsMax = 300;

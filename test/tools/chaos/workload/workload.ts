@@ -1,4 +1,4 @@
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import type { WriteCondition } from '../../linearizability/index.js';
 import { pickWeighted } from '../../../support/draw.js';
 import { Client } from './client.js';

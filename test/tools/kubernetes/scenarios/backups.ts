@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { bucket, startSeaweed } from '../../../support/seaweed.js';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { expose } from '../expose.js';
 import { follow, manual, valuesIn } from '../manual.js';
 import type { Namespace } from '../namespace.js';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { follow, manual, valuesIn } from '../manual.js';
 import {
   eviction,

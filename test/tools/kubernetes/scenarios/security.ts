@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { at } from '../../../../src/lib/assert.js';
-import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
+import { at } from '../../../../src/shared/lib/assert.js';
+import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { manual, valuesIn } from '../manual.js';
 import type { Namespace } from '../namespace.js';
 import { expectVoters, install, raftctl } from '../scenario.js';

@@ -1,5 +1,5 @@
-import type { Random } from '../../../../src/lib/random.js';
-import { at } from '../../../../src/lib/assert.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import type { Operation, WriteCondition } from '../history.js';
 import { SimpleStore } from './simple-store.js';
 import type { SimpleOperation } from './simple-store.js';

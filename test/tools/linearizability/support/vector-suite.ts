@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import type { History } from '../history.js';
 import { readHistory } from '../readers/read-history.js';
 

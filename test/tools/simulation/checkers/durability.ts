@@ -1,4 +1,4 @@
-import type { PeerMessage } from '../../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../../src/consensus/ports/member-messages.js';
 import type { HardState, LogIndex, RequestVoteResponse, Term } from '../../../../src/raft/index.js';
 import type { SimDisk } from '../sim-disk.js';
 import { holds } from './violation.js';

@@ -1,4 +1,4 @@
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import type { LogIndex, Term } from '../../../../src/raft/index.js';
 import type { RaftState } from '../../../../src/raft/state/raft-state.js';
 import type { Step } from './step.js';

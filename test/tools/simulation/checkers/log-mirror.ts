@@ -1,4 +1,4 @@
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import type { Configuration, Entry, LogIndex, Term } from '../../../../src/raft/index.js';
 import { decodeConfiguration } from '../../../../src/raft/index.js';
 import type { PrefixHash } from './entry-hash.js';

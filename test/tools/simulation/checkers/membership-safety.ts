@@ -1,6 +1,6 @@
 import { encodeConfiguration } from '../../../../src/raft/index.js';
 import type { Configuration } from '../../../../src/raft/index.js';
-import { decodeText } from '../../../../src/lib/bytes.js';
+import { decodeText } from '../../../../src/shared/lib/bytes.js';
 import type { Step, Witness } from './step.js';
 import { holds } from './violation.js';
 

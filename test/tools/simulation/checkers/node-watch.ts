@@ -1,6 +1,6 @@
-import type { AppliedCommand } from '../../../../src/ports/state-machine.port.js';
+import type { AppliedCommand } from '../../../../src/consensus/ports/state-machine.port.js';
 import { Configuration } from '../../../../src/raft/index.js';
-import type { PeerMessage } from '../../../../src/ports/member-messages.js';
+import type { PeerMessage } from '../../../../src/consensus/ports/member-messages.js';
 import type { Entry, LogIndex, Ready, SnapshotMetadata, Term } from '../../../../src/raft/index.js';
 import { checkTransition } from '../../../support/raft/check-transition.js';
 import type { RaftState } from '../../../../src/raft/state/raft-state.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { decodeText } from '../../../../src/lib/bytes.js';
-import { at } from '../../../../src/lib/assert.js';
+import { decodeText } from '../../../../src/shared/lib/bytes.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import type { Entry, LogIndex } from '../../../../src/raft/index.js';
 import { decodeCommand, KeyValueStore } from '../../../../src/state-machine/index.js';
 import type {

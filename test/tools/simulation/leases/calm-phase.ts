@@ -1,7 +1,7 @@
-import { encodeText } from '../../../../src/lib/bytes.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import { encodeCommand, leaseLevel } from '../../../../src/state-machine/index.js';
 import type { Command, KeyValueStore } from '../../../../src/state-machine/index.js';
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import { holds } from '../checkers/violation.js';
 import { uniform } from '../../../support/draw.js';
 import type { SimCluster } from '../sim-cluster.js';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import { exponential, pick, spread, uniform } from '../../../support/draw.js';
 import type { SimCluster } from '../sim-cluster.js';
 import type { SimWorld } from '../sim-world.js';

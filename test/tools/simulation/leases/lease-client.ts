@@ -1,5 +1,5 @@
-import { encodeText } from '../../../../src/lib/bytes.js';
-import type { Random } from '../../../../src/lib/random.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import type { CommandEnvelope, CommandResult, Idempotency, Lifetime } from '../../../../src/state-machine/index.js';
 import { exponential, pick } from '../../../support/draw.js';
 import type { SimWorld } from '../sim-world.js';

@@ -1,4 +1,4 @@
-import { encodeText } from '../../../../src/lib/bytes.js';
+import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import type { AcquireCommand } from '../../../../src/services/lock/waiting-requests.js';
 import type { CommandEnvelope } from '../../../../src/state-machine/index.js';
 import { exponential, pick, pickWeighted, uniform } from '../../../support/draw.js';

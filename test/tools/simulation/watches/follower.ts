@@ -1,5 +1,5 @@
 import { eventFormat } from '../../../../src/http/routes/watch/event-writer.js';
-import type { Random } from '../../../../src/lib/random.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import type { Reader } from '../../../../src/services/watch/hub/reader.js';
 import { EventReader } from '../../../support/watch/events.js';
 import type { WatchedEvent } from '../../../support/watch/events.js';

@@ -1,5 +1,5 @@
-import { decodeText } from '../../../../src/lib/bytes.js';
-import type { Random } from '../../../../src/lib/random.js';
+import { decodeText } from '../../../../src/shared/lib/bytes.js';
+import type { Random } from '../../../../src/shared/lib/random.js';
 import type { EventSink } from '../../../../src/services/watch/hub/reader.js';
 import { uniform } from '../../../support/draw.js';
 

@@ -1,4 +1,4 @@
-import type { Item, Written } from '../../../../src/api/answers.js';
+import type { Item, Written } from '../../../../src/shared/protocol/answers.js';
 import type { Program } from '../program/program.js';
 
 interface Condition {

@@ -1,4 +1,4 @@
-import type { Change, Incremented } from '../../../../src/api/answers.js';
+import type { Change, Incremented } from '../../../../src/shared/protocol/answers.js';
 import type { Served } from '../traffic/traffic.js';
 import type { World } from '../world.js';
 import { dataPrefix } from './watch-check.js';

@@ -1,5 +1,5 @@
 import type { Discovery, Instance } from '../../../../packages/client/src/index.js';
-import type { Change } from '../../../../src/api/answers.js';
+import type { Change } from '../../../../src/shared/protocol/answers.js';
 import type { World } from '../world.js';
 import { dataPrefix } from './watch-check.js';
 

@@ -1,6 +1,6 @@
 import type { HeldLock, JobRun, RecordedRun, RunStatus } from '../../../../packages/client/src/index.js';
 import type { JobRecord } from '../../../../packages/client/src/jobs/job-record.js';
-import type { Change } from '../../../../src/api/answers.js';
+import type { Change } from '../../../../src/shared/protocol/answers.js';
 import { isRecordWrite } from '../faults/refused-records.js';
 import { driftMax } from '../kernel/simulated-process.js';
 import type { Program } from '../program/program.js';

@@ -1,5 +1,5 @@
 import type { HeldLock } from '../../../../packages/client/src/index.js';
-import type { Change, Lock } from '../../../../src/api/answers.js';
+import type { Change, Lock } from '../../../../src/shared/protocol/answers.js';
 import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
 import { responseMsMax } from '../traffic/exchange.js';

@@ -1,4 +1,4 @@
-import type { TokenRule } from '../../../../src/api/tokens.js';
+import type { TokenRule } from '../../../../src/shared/protocol/tokens.js';
 import type { ServerRequest } from '../traffic/exchange.js';
 import type { World } from '../world.js';
 

@@ -1,4 +1,4 @@
-import type { Change } from '../../../../src/api/answers.js';
+import type { Change } from '../../../../src/shared/protocol/answers.js';
 import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
 import { servicePrefix } from './discovery-check.js';

@@ -1,5 +1,5 @@
 import type { ReadOptions } from '../../../../packages/client/src/index.js';
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import type { Epoch } from '../cluster/epoch.js';
 import { driftMax } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';

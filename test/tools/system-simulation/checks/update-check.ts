@@ -1,4 +1,4 @@
-import type { Change, Item } from '../../../../src/api/answers.js';
+import type { Change, Item } from '../../../../src/shared/protocol/answers.js';
 import type { World } from '../world.js';
 import { dataPrefix } from './watch-check.js';
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { WatchEvent } from '../../../../packages/client/src/index.js';
-import type { Change, Item } from '../../../../src/api/answers.js';
+import type { Change, Item } from '../../../../src/shared/protocol/answers.js';
 import type { World } from '../world.js';
 import type { Epoch, Revision } from '../cluster/epoch.js';
 

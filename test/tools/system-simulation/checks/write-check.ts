@@ -1,4 +1,4 @@
-import type { Change, Deleted, Written } from '../../../../src/api/answers.js';
+import type { Change, Deleted, Written } from '../../../../src/shared/protocol/answers.js';
 import type { Epoch, Revision } from '../cluster/epoch.js';
 import type { Program } from '../program/program.js';
 import type { ServerRequest } from '../traffic/exchange.js';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { StartOptions } from '../../../../src/embedded/start-options.js';
+import type { StartOptions } from '../../../../src/raftd/embedded/start-options.js';
 import type { Dice } from '../kernel/dice.js';
 import { simulatedFolder } from '../kernel/kernel.js';
 import type { SimulatedProcess } from '../kernel/simulated-process.js';

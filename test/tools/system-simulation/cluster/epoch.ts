@@ -1,5 +1,5 @@
-import type { Change, Item } from '../../../../src/api/answers.js';
-import { revisionBump } from '../../../../src/lib/revision-bump.js';
+import type { Change, Item } from '../../../../src/shared/protocol/answers.js';
+import { revisionBump } from '../../../../src/shared/rules/revision-bump.js';
 import type { Entry, Member } from '../../../../src/raft/index.js';
 import type { CommandResult, KeyValueStore, StoredValue } from '../../../../src/state-machine/index.js';
 import type { ServerModule } from '../product/load.js';

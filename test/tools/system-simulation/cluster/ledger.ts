@@ -1,5 +1,5 @@
 import type { Applier } from '../../../../src/consensus/contract/applier.js';
-import { isLaterEpoch } from '../../../../src/lib/cluster-epoch.js';
+import { isLaterEpoch } from '../../../../src/shared/rules/cluster-epoch.js';
 import type { Entry } from '../../../../src/raft/index.js';
 import { requireNothingErased } from '../checks/erasure-check.js';
 import type { ServerModule } from '../product/load.js';

@@ -1,6 +1,6 @@
 import type { RaftStatus } from '../../../../src/consensus/reports/raft-status.js';
-import type { StartOptions } from '../../../../src/embedded/start-options.js';
-import { revisionBump } from '../../../../src/lib/revision-bump.js';
+import type { StartOptions } from '../../../../src/raftd/embedded/start-options.js';
+import { revisionBump } from '../../../../src/shared/rules/revision-bump.js';
 import type { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
 import { Disk } from './disk.js';

@@ -1,10 +1,10 @@
 import type { ConsoleLogger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { NodeOverrides } from '../../../../src/app.module.js';
-import type { Restart } from '../../../../src/lifecycle/node-lifecycle.js';
-import type { NodeHost, NodeSupervisor } from '../../../../src/commands/node-supervisor.js';
-import type { Settings } from '../../../../src/config/table/settings.js';
-import { isFull } from '../../../../src/ports/outage.js';
+import type { Restart } from '../../../../src/platform/lifecycle/node-lifecycle.js';
+import type { NodeHost, NodeSupervisor } from '../../../../src/raftd/node-supervisor.js';
+import type { Settings } from '../../../../src/platform/config/table/settings.js';
+import { isFull } from '../../../../src/consensus/ports/outage.js';
 import { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
 import type { Machine } from './machine.js';

@@ -6,7 +6,7 @@ export const shutdownDefects: readonly Defect[] = [
     bug: 'a node that is stopped during its bootstrap returns to running',
     edits: [
       {
-        file: 'src/lifecycle/node-lifecycle.ts',
+        file: 'src/platform/lifecycle/node-lifecycle.ts',
         before: 'this.signal.throwIfAborted();\n    this.transition(phase);',
         after: 'this.currentPhase = phase;',
       },
@@ -17,7 +17,7 @@ export const shutdownDefects: readonly Defect[] = [
   {
     name: 'endless-tasks',
     bug: 'periodic tasks keep their timers after a stop',
-    edits: [{ file: 'src/lifecycle/task-runner.ts', before: 'clearInterval(timer);', after: '' }],
+    edits: [{ file: 'src/platform/lifecycle/task-runner.ts', before: 'clearInterval(timer);', after: '' }],
     check: 'shutdown',
     stop: 'resume',
   },

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { retentionMarginMs } from '../../../../src/api/retries.js';
+import { retentionMarginMs } from '../../../../src/shared/protocol/retries.js';
 import { httpPort } from '../cluster/machine.js';
 import type { Machine } from '../cluster/machine.js';
 import type { Exchange } from '../traffic/exchange.js';

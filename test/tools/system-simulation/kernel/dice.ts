@@ -1,4 +1,4 @@
-import { Random } from '../../../../src/lib/random.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 
 /** The seeded choices of a run. */
 export class Dice extends Random {

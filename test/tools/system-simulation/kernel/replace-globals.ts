@@ -3,7 +3,7 @@ import dns from 'node:dns/promises';
 import files from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
-import { Random } from '../../../../src/lib/random.js';
+import { Random } from '../../../../src/shared/lib/random.js';
 import { simulatedFolder } from './kernel.js';
 import type { Kernel } from './kernel.js';
 import { replaceSockets } from './sockets.js';

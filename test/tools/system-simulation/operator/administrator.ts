@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import type { CreatedToken, TokenRule } from '../../../../src/api/tokens.js';
+import type { CreatedToken, TokenRule } from '../../../../src/shared/protocol/tokens.js';
 import { servicePrefix } from '../checks/discovery-check.js';
 import { quotaBytes } from '../cluster/deployment.js';
 import type { Dice } from '../kernel/dice.js';

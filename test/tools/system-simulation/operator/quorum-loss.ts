@@ -1,6 +1,6 @@
 import type { RecoveryView } from '../../../../src/cluster/recovery/recovery.dto.js';
 import { parseTicket } from '../../../../src/cluster/recovery/recovery-ticket.js';
-import { isFull } from '../../../../src/ports/outage.js';
+import { isFull } from '../../../../src/consensus/ports/outage.js';
 import { shuffled } from '../../../support/draw.js';
 import { fileLagMsMax } from '../cluster/deployment.js';
 import { storedIndexOf } from '../cluster/ledger.js';

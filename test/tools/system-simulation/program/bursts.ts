@@ -1,5 +1,5 @@
 import type { CallOptions, HeldLock, PutOptions, ReadOptions } from '../../../../packages/client/src/index.js';
-import type { Written } from '../../../../src/api/answers.js';
+import type { Written } from '../../../../src/shared/protocol/answers.js';
 import { trackCondition } from '../checks/condition-check.js';
 import { dataPrefix } from '../checks/watch-check.js';
 import type { Caller } from '../checks/write-check.js';

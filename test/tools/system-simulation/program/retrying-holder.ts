@@ -1,4 +1,4 @@
-import type { Lock } from '../../../../src/api/answers.js';
+import type { Lock } from '../../../../src/shared/protocol/answers.js';
 import { dataPrefix } from '../checks/watch-check.js';
 import type { Program } from './program.js';
 

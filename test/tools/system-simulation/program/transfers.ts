@@ -1,5 +1,5 @@
 import type { Operation } from '../../../../packages/client/src/index.js';
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import { bankPrefix, receiptKey } from '../checks/store/transaction-check.js';
 import type { Program } from './program.js';
 

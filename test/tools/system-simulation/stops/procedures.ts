@@ -1,4 +1,4 @@
-import { at } from '../../../../src/lib/assert.js';
+import { at } from '../../../../src/shared/lib/assert.js';
 import { fileLagMsMax } from '../cluster/deployment.js';
 import type { Machine } from '../cluster/machine.js';
 import { tryRecovery } from '../operator/quorum-loss.js';

@@ -1,5 +1,5 @@
 import type { Decrypter } from 'age-encryption';
-import { ageEncodingOf } from '../../../../../src/backup/backup-file.js';
+import { ageEncodingOf } from '../../../../../src/backup-format/backup-file.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import { decodeText, readInput } from '../../input.js';
 import { withoutPath } from '../../redaction.js';

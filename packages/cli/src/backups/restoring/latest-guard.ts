@@ -1,5 +1,5 @@
-import { isSameCluster } from '../../../../../src/lib/cluster-epoch.js';
-import { revisionBump } from '../../../../../src/lib/revision-bump.js';
+import { isSameCluster } from '../../../../../src/shared/rules/cluster-epoch.js';
+import { revisionBump } from '../../../../../src/shared/rules/revision-bump.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import type { Output } from '../../output/output.js';
 import type { BackupStore } from '../backup-store.js';

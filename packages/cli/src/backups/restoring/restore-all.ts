@@ -1,4 +1,4 @@
-import type { StoredToken } from '../../../../../src/api/stored-tokens.js';
+import type { StoredToken } from '../../../../../src/shared/protocol/stored-tokens.js';
 import type { Context } from '../../command.js';
 import { confirm } from '../../confirm.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';

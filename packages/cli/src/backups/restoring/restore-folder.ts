@@ -1,5 +1,5 @@
-import { MalformedBytesError } from '../../../../../src/lib/bytes.js';
-import { BackupReader, keysIn } from '../../../../../src/backup/backup-reader.js';
+import { MalformedBytesError } from '../../../../../src/shared/lib/bytes.js';
+import { BackupReader, keysIn } from '../../../../../src/backup-format/backup-reader.js';
 import type { JsonSchema } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import { KeySchemas } from '../../config/key-schemas.js';

@@ -1,7 +1,7 @@
-import { byPrecedence, isUnexpired, tokenInfo } from '../../../../../src/api/stored-tokens.js';
-import type { StoredToken } from '../../../../../src/api/stored-tokens.js';
-import type { TokenBinding, TokenList } from '../../../../../src/api/tokens.js';
-import { rootTokenId } from '../../../../../src/backup/backup-file.js';
+import { byPrecedence, isUnexpired, tokenInfo } from '../../../../../src/shared/protocol/stored-tokens.js';
+import type { StoredToken } from '../../../../../src/shared/protocol/stored-tokens.js';
+import type { TokenBinding, TokenList } from '../../../../../src/shared/protocol/tokens.js';
+import { rootTokenId } from '../../../../../src/backup-format/backup-file.js';
 import { hasCode } from '../../../../client/src/index.js';
 import { messageOf } from '../../../../client/src/message-of.js';
 import type { Context } from '../../command.js';

@@ -1,7 +1,7 @@
-import { ageEncodingOf, preambleBytes } from '../../../../../src/backup/backup-file.js';
-import type { BackupTokens } from '../../../../../src/backup/backup-file.js';
-import { BackupReader } from '../../../../../src/backup/backup-reader.js';
-import type { StoredToken } from '../../../../../src/api/stored-tokens.js';
+import { ageEncodingOf, preambleBytes } from '../../../../../src/backup-format/backup-file.js';
+import type { BackupTokens } from '../../../../../src/backup-format/backup-file.js';
+import { BackupReader } from '../../../../../src/backup-format/backup-reader.js';
+import type { StoredToken } from '../../../../../src/shared/protocol/stored-tokens.js';
 import { messageOf } from '../../../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import { withByteProgress } from '../../output/progress.js';

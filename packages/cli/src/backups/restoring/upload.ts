@@ -1,4 +1,4 @@
-import type { Restored } from '../../../../../src/api/answers.js';
+import type { Restored } from '../../../../../src/shared/protocol/answers.js';
 import type { RestoreOptions } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import type { StoredBackup } from './stored-backup.js';

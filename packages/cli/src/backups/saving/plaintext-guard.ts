@@ -1,4 +1,4 @@
-import { ageEncodingOf, preambleBytes } from '../../../../../src/backup/backup-file.js';
+import { ageEncodingOf, preambleBytes } from '../../../../../src/backup-format/backup-file.js';
 import { CommandFailure } from '../../exit-codes.js';
 import type { Location } from '../location.js';
 import { peek } from '../look-ahead.js';

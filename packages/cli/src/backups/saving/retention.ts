@@ -1,4 +1,4 @@
-import { isSameCluster } from '../../../../../src/lib/cluster-epoch.js';
+import { isSameCluster } from '../../../../../src/shared/rules/cluster-epoch.js';
 import { counted } from '../../output/output.js';
 import type { BackupStore } from '../backup-store.js';
 import { listBackups } from '../series.js';

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from '@jest/globals';
-import { at } from '../../../../../src/lib/assert.js';
+import { at } from '../../../../../src/shared/lib/assert.js';
 import { until } from '../../../../../test/support/eventually.js';
 import { bearer, TokenNode } from '../../../../../test/support/http/token-node.js';
 import { listenOnLoopback } from '../../../../../test/support/ports.js';

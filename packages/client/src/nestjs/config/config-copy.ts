@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { FileQueue } from '../../../../../src/files/file-queue.js';
+import { FileQueue } from '../../../../../src/shared/io/file-queue.js';
 import type { JsonFormat } from '../../json-format.js';
 import { isBytes } from '../../values/bytes.js';
 import { parseWithBytes, withBase64 } from '../../values/wire-form.js';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
-import type { Item } from '../../../../../src/api/answers.js';
-import { HungFileError } from '../../../../../src/files/file-queue.js';
+import type { Item } from '../../../../../src/shared/protocol/answers.js';
+import { HungFileError } from '../../../../../src/shared/io/file-queue.js';
 import { RaftdbClient } from '../../client.js';
 import type { ClientOptions } from '../../client.js';
 import { hasCode } from '../../errors.js';

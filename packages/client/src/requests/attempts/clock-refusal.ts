@@ -1,4 +1,4 @@
-import { clockToleranceSeconds, jwtTimeRefusals } from '../../../../../src/api/jwt-times.js';
+import { clockToleranceSeconds, jwtTimeRefusals } from '../../../../../src/shared/protocol/jwt-times.js';
 import type { Runtime } from '../../runtime.js';
 import { objectIn } from '../verdict.js';
 import type { Failed } from './attempt.js';

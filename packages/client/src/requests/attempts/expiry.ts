@@ -1,6 +1,12 @@
-import { expiryHeader, expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../../src/api/expiry.js';
-import type { LogTime } from '../../../../../src/api/expiry.js';
-import { retentionMarginMs } from '../../../../../src/api/retries.js';
+import {
+  expiryHeader,
+  expiryText,
+  logTimeIn,
+  parseLogTime,
+  unknownExpiry,
+} from '../../../../../src/shared/protocol/expiry.js';
+import type { LogTime } from '../../../../../src/shared/protocol/expiry.js';
+import { retentionMarginMs } from '../../../../../src/shared/protocol/retries.js';
 import type { Call } from '../call.js';
 import { defaultRetentionMs } from '../deadline.js';
 import type { Deadline } from '../deadline.js';

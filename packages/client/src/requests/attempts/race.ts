@@ -1,5 +1,5 @@
-import { unknownExpiry } from '../../../../../src/api/expiry.js';
-import { assert } from '../../../../../src/lib/assert.js';
+import { unknownExpiry } from '../../../../../src/shared/protocol/expiry.js';
+import { assert } from '../../../../../src/shared/lib/assert.js';
 import type { Runtime } from '../../runtime.js';
 import type { Failover } from '../failover/failover.js';
 import type { Finding } from '../failover/node-search.js';

@@ -1,5 +1,5 @@
-import { expiryHeader } from '../../../../../src/api/expiry.js';
-import { retentionMarginMs } from '../../../../../src/api/retries.js';
+import { expiryHeader } from '../../../../../src/shared/protocol/expiry.js';
+import { retentionMarginMs } from '../../../../../src/shared/protocol/retries.js';
 import type { Signal } from '../../lifetime/signals.js';
 import type { HttpRequest, ScopedRequest } from '../../transport/transport.js';
 import { rulesOf } from '../kinds.js';

@@ -1,4 +1,4 @@
-import { unknownExpiry } from '../../../../../src/api/expiry.js';
+import { unknownExpiry } from '../../../../../src/shared/protocol/expiry.js';
 import type { RaftdbError } from '../../errors.js';
 import type { Runtime } from '../../runtime.js';
 import { retryPauseMs } from '../back-off.js';

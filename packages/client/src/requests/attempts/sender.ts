@@ -1,4 +1,4 @@
-import { logTimeHeader } from '../../../../../src/api/expiry.js';
+import { logTimeHeader } from '../../../../../src/shared/protocol/expiry.js';
 import type { JsonFormat } from '../../json-format.js';
 import type { Scope } from '../../lifetime/scope.js';
 import { NotSentError } from '../../transport/transport.js';

@@ -1,5 +1,5 @@
-import { batchOperationsMax } from '../../../../../src/api/batches.js';
-import type { BatchResult } from '../../../../../src/api/batches.js';
+import { batchOperationsMax } from '../../../../../src/shared/protocol/batches.js';
+import type { BatchResult } from '../../../../../src/shared/protocol/batches.js';
 import { hasCode, RaftdbError } from '../../errors.js';
 import { queryOf } from '../../keys.js';
 import { Scope } from '../../lifetime/scope.js';

@@ -1,4 +1,4 @@
-import type { BatchResult } from '../../../../../src/api/batches.js';
+import type { BatchResult } from '../../../../../src/shared/protocol/batches.js';
 import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel } from '../../runtime.js';
 import type { Parser } from '../attempts/attempt.js';

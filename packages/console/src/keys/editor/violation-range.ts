@@ -1,7 +1,7 @@
 import { parseTree } from 'jsonc-parser';
 import type { Node } from 'jsonc-parser';
 import type { SchemaViolation } from 'raftdb-client';
-import { decodePointerSegment } from '../../../../../src/api/json-pointer.js';
+import { decodePointerSegment } from '../../../../../src/shared/protocol/json-pointer.js';
 
 export interface TextRange {
   readonly from: number;

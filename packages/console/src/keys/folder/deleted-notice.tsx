@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { hasCode } from 'raftdb-client';
 import type { Deleted } from 'raftdb-client';
-import { rollbackCommand, treeKeysMax } from '../../../../../src/api/rollback.js';
+import { rollbackCommand, treeKeysMax } from '../../../../../src/shared/protocol/rollback.js';
 import { plural } from '../../lib/format.js';
 import { endpoint } from '../../session/connection.js';
 import { useSession } from '../../session/session.js';

@@ -1,4 +1,4 @@
-import type { Change } from '../../../../../src/api/answers.js';
+import type { Change } from '../../../../../src/shared/protocol/answers.js';
 import type { Entry } from '../../../../../src/raft/index.js';
 import { leaseText, readBatchResults } from '../../../../../src/state-machine/index.js';
 import type {

@@ -1,5 +1,5 @@
 import type { TransactionAnswer } from '../../../../../packages/client/src/index.js';
-import type { Item } from '../../../../../src/api/answers.js';
+import type { Item } from '../../../../../src/shared/protocol/answers.js';
 import type { Epoch, Revision } from '../../cluster/epoch.js';
 import type { World } from '../../world.js';
 import { dataPrefix } from '../watch-check.js';

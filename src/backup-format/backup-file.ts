@@ -1,0 +1,102 @@
+import { createHash } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { ByteWriter } from '../shared/lib/bytes.js';
+import { schemaBlock, schemaLevel, tokenBackupLevel, writeToken } from '../state-machine/index.js';
+import type { BackupContents, Token } from '../state-machine/index.js';
+
+/*
+ * A backup is one stream of bytes:
+ *
+ *   preamble   8 bytes: the magic, then the format version
+ *   blocks     u32 length, then that many bytes; the header, in form 3 one for each token, from level 6 on the schemas, then keys
+ *   end        u32 0, then the SHA-256 of everything before it
+ *
+ *   header     cluster id text, revision u53, number of keys u53, time of the backup u53 (milliseconds since 1970); from form 2 on the
+ *              level u53; in form 3 whether tokens were required u8, and their number u32
+ *   token      see auth-codec.ts
+ *   schemas    see schema-codec.ts
+ *   keys       in byte order, each key text, value text, createRevision u53, modRevision u53, version u53
+ */
+
+/** Versions of the form above: a store at level 0 has the first, any other the second, and one with tokens the third. A reader refuses a newer one. */
+export const backupFormats = { plain: 1, levelled: 2, withTokens: 3 } as const;
+
+/** The token that a backup leaves out. */
+export { rootTokenId } from '../state-machine/index.js';
+
+/** Higher levels add nothing to keys and schemas. A backup without tokens names this one, so that its programs can read it. */
+const backupLevelMax = 7;
+
+/** "RAFTDBB" in ASCII. */
+export const backupMagic: readonly number[] = [0x52, 0x41, 0x46, 0x54, 0x44, 0x42, 0x42];
+export const preambleBytes = backupMagic.length + 1;
+export const lengthBytes = 4;
+
+/** Header of a backup. */
+export interface BackupHeader {
+  /** Of the cluster that it was made from. */
+  readonly clusterId: string;
+  /** Of the store when it was made. */
+  readonly revision: number;
+  readonly keyCount: number;
+  /** Of the store when it was made. At most {@link backupLevelMax}, or `tokenBackupLevel` with tokens. */
+  readonly level: number;
+  /** For people: milliseconds since 1970 by the clock of the node that made it. */
+  readonly createdMs: number;
+  /** Null if the backup was made without tokens. */
+  readonly tokens: { readonly areRequired: boolean; readonly count: number } | null;
+}
+
+export interface BackupTokens {
+  readonly areRequired: boolean;
+  /** Without the root token. */
+  readonly all: readonly Token[];
+}
+
+/** Recognizes a file that age has encrypted by its first {@link preambleBytes}. */
+export function ageEncodingOf(start: Uint8Array): 'binary' | 'armored' | null {
+  const text = String.fromCharCode(...start.subarray(0, preambleBytes));
+  return text === 'age-encr' ? 'binary' : text === '-----BEG' ? 'armored' : null;
+}
+
+/** Writes a backup piece by piece. Between two pieces other work of the event loop runs. */
+export async function* backupPieces(
+  origin: Pick<BackupHeader, 'clusterId' | 'createdMs'>,
+  { revision, level, keyCount, blocks, schemas }: BackupContents,
+  tokens?: BackupTokens,
+): AsyncGenerator<Uint8Array, void> {
+  const hash = createHash('sha256');
+  const pass = (bytes: Uint8Array): Uint8Array => {
+    hash.update(bytes);
+    return bytes;
+  };
+  const format = tokens !== undefined ? 'withTokens' : level > 0 ? 'levelled' : 'plain';
+  yield pass(Uint8Array.of(...backupMagic, backupFormats[format]));
+  const header = new ByteWriter().text(origin.clusterId).u53(revision).u53(keyCount).u53(origin.createdMs);
+  if (format !== 'plain') {
+    header.u53(Math.min(level, tokens === undefined ? backupLevelMax : tokenBackupLevel));
+  }
+  if (tokens !== undefined) {
+    header.u8(Number(tokens.areRequired)).u32(tokens.all.length);
+  }
+  yield pass(framed(header.finish()));
+  for (const token of tokens?.all ?? []) {
+    const writer = new ByteWriter();
+    writeToken(writer, token);
+    yield pass(framed(writer.finish()));
+    await nextTurn();
+  }
+  if (level >= schemaLevel) {
+    yield pass(framed(schemaBlock(schemas)));
+  }
+  for (const block of blocks) {
+    yield pass(framed(block));
+    await nextTurn();
+  }
+  yield pass(new ByteWriter(lengthBytes).u32(0).finish());
+  yield hash.digest();
+}
+
+function framed(block: Uint8Array): Uint8Array {
+  return new ByteWriter(lengthBytes + block.length).block(block).finish();
+}

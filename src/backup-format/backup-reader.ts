@@ -1,0 +1,228 @@
+import { createHash } from 'node:crypto';
+import type { Hash } from 'node:crypto';
+import { ByteReader, MalformedBytesError, equalBytes } from '../shared/lib/bytes.js';
+import { PieceCollector } from '../shared/lib/piece-collector.js';
+import {
+  backupBlockBytesMax,
+  levelMax,
+  readToken,
+  RecordReader,
+  restorableOf,
+  restorableSchemas,
+  schemaLevel,
+  tokensMax,
+} from '../state-machine/index.js';
+import type { Schema, Token } from '../state-machine/index.js';
+import { ageEncodingOf, backupFormats, backupMagic, lengthBytes, preambleBytes } from './backup-file.js';
+import type { BackupHeader } from './backup-file.js';
+
+const digestBytes = 32;
+
+/** How every message begins. */
+const refusal = 'the backup cannot be used';
+
+/** Gets what the reader neither yields nor keeps. */
+interface BackupListener {
+  readonly onToken?: (token: Token) => void;
+  /** A key with a lease or a time to live. */
+  readonly onLeftOut?: (key: string) => void;
+}
+
+/**
+ * Reads a backup from pieces that were cut anywhere, and trusts nothing in it. Holds one block at most.
+ *
+ * Every method throws MalformedBytesError if the backup is damaged or incomplete.
+ */
+export class BackupReader {
+  /** What the keys so far will count towards the quota. */
+  usedBytes = 0;
+  /** Undefined before they were read, and below `schemaLevel`. */
+  schemas: readonly Schema[] | undefined;
+  private readonly hash: Hash = createHash('sha256');
+  private expects: 'preamble' | 'length' | 'block' | 'digest' | 'nothing' = 'preamble';
+  private readonly collector = new PieceCollector(new Uint8Array(preambleBytes));
+  private version: number = backupFormats.plain;
+  private found: BackupHeader | null = null;
+  private tokensLeft = 0;
+  private keys = 0;
+  private leftOutKeys = 0;
+  private sum = new Uint8Array(0);
+
+  constructor(private readonly listener: BackupListener = {}) {}
+
+  /** Null before it was read. */
+  get header(): BackupHeader | null {
+    return this.found;
+  }
+
+  /** Keys so far. */
+  get keyCount(): number {
+    return this.keys;
+  }
+
+  /** Keys so far that had a lease or a time to live: their records are left out. */
+  get leftOut(): number {
+    return this.leftOutKeys;
+  }
+
+  /** SHA-256 of the backup, once {@link end} has found it right. */
+  get digest(): Uint8Array {
+    return this.sum;
+  }
+
+  /** Takes the next piece. The generator must be run to its end. @returns The blocks of keys that it completes. */
+  *add(bytes: Uint8Array): Generator<Uint8Array, void> {
+    for (const piece of this.collector.add(bytes)) {
+      const keys = this.takeOrRefuse(piece);
+      if (keys !== null) {
+        yield keys;
+      }
+    }
+  }
+
+  /** States that this was all. @returns The header of a backup that is whole. */
+  end(): BackupHeader {
+    requireThat(this.expects === 'nothing' && this.found !== null, 'its end is missing');
+    requireThat(this.keys === this.found.keyCount, `it has ${this.keys} keys, not ${this.found.keyCount}`);
+    requireThat(this.tokensLeft === 0, 'a token is missing');
+    return this.found;
+  }
+
+  /** Reads and verifies a whole backup. @param onKeys - Gets each block of keys, before the checksum is known. */
+  async readAll(pieces: AsyncIterable<Uint8Array>, onKeys?: (block: Uint8Array) => void): Promise<void> {
+    for await (const piece of pieces) {
+      for (const block of this.add(piece)) {
+        onKeys?.(block);
+      }
+    }
+    this.end();
+  }
+
+  private takeOrRefuse(piece: Uint8Array): Uint8Array | null {
+    try {
+      return this.take(piece);
+    } catch (error) {
+      throw error instanceof MalformedBytesError && !error.message.startsWith(refusal)
+        ? new MalformedBytesError(`${refusal}: ${error.message}`)
+        : error;
+    }
+  }
+
+  /** @returns The block where `piece` is one of keys. */
+  private take(piece: Uint8Array): Uint8Array | null {
+    requireThat(this.expects !== 'nothing', 'bytes follow its end');
+    if (this.expects === 'digest') {
+      this.sum = new Uint8Array(this.hash.digest());
+      requireThat(equalBytes(this.sum, piece), 'its checksum does not match');
+      this.expect('nothing', 0);
+      return null;
+    }
+    this.hash.update(piece);
+    switch (this.expects) {
+      case 'preamble':
+        this.version = readPreamble(piece);
+        this.expect('length', lengthBytes);
+        return null;
+      case 'length':
+        this.takeLength(new ByteReader(piece).u32());
+        return null;
+      default:
+        this.expect('length', lengthBytes);
+        return this.takeBlock(piece);
+    }
+  }
+
+  private takeLength(length: number): void {
+    requireThat(length <= backupBlockBytesMax, `a block has ${length} bytes`);
+    if (length === 0) {
+      this.expect('digest', digestBytes);
+    } else {
+      this.expect('block', length);
+    }
+  }
+
+  private takeBlock(block: Uint8Array): Uint8Array | null {
+    if (this.found === null) {
+      this.found = readHeader(new ByteReader(block), this.version);
+      this.tokensLeft = this.found.tokens?.count ?? 0;
+      return null;
+    }
+    if (this.tokensLeft > 0) {
+      const reader = new ByteReader(block);
+      const token = readToken(reader);
+      reader.end();
+      this.listener.onToken?.(token);
+      this.tokensLeft -= 1;
+      return null;
+    }
+    if (this.found.level >= schemaLevel && this.schemas === undefined) {
+      this.schemas = restorableSchemas(block);
+      return null;
+    }
+    const { records, keyCount, leftOut, usedBytes } = restorableOf(block, this.found, this.listener.onLeftOut);
+    this.usedBytes += usedBytes;
+    this.keys += keyCount;
+    this.leftOutKeys += leftOut;
+    return records.length === 0 ? null : records;
+  }
+
+  private expect(what: 'length' | 'block' | 'digest' | 'nothing', length: number): void {
+    this.expects = what;
+    this.collector.expect(new Uint8Array(length));
+  }
+}
+
+/**
+ * The keys of a block, with views of their values.
+ *
+ * @param block - From a {@link BackupReader}, which has checked it against the revision and the level of the backup.
+ */
+export function* keysIn(
+  block: Uint8Array,
+): Generator<{ readonly key: string; readonly value: Uint8Array; readonly isBytes: boolean }, void> {
+  const record = new RecordReader(block, { revision: Infinity, level: Infinity });
+  while (!record.isAtEnd) {
+    record.next();
+    yield { key: record.key, value: record.value, isBytes: record.extra?.isBytes === true };
+  }
+}
+
+/** @returns The version of the form. */
+function readPreamble(preamble: Uint8Array): number {
+  requireThat(
+    ageEncodingOf(preamble) === null,
+    'it is encrypted, so use `raftctl restore --identity-file`, or decrypt it with `age --decrypt --identity`',
+  );
+  requireThat(
+    backupMagic.every((byte, index) => byte === preamble[index]),
+    'it is not a raftdb backup',
+  );
+  const version = preamble[backupMagic.length] ?? 0;
+  const { plain, withTokens } = backupFormats;
+  requireThat(
+    version >= plain && version <= withTokens,
+    `it has format ${version}, this program reads up to ${withTokens}`,
+  );
+  return version;
+}
+
+function readHeader(reader: ByteReader, version: number): BackupHeader {
+  const header = {
+    clusterId: reader.text(),
+    revision: reader.u53(),
+    keyCount: reader.u53(),
+    createdMs: reader.u53(),
+    level: version === backupFormats.plain ? 0 : reader.u53(),
+    tokens: version === backupFormats.withTokens ? { areRequired: reader.flag(), count: reader.u32() } : null,
+  };
+  reader.end();
+  requireThat(header.level <= levelMax, `it is of level ${header.level}, this program reads up to ${levelMax}`);
+  requireThat((header.tokens?.count ?? 0) <= tokensMax, `it has more than ${tokensMax} tokens`);
+  return header;
+}
+
+function requireThat(condition: boolean, problem: string): asserts condition {
+  if (!condition) {
+    throw new MalformedBytesError(`${refusal}: ${problem}`);
+  }
+}

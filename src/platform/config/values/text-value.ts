@@ -1,0 +1,94 @@
+import { readFileSync } from 'node:fs';
+import { decodeFileText, encodingFault } from '../../../shared/io/file-text.js';
+import { faultOfIssuers } from './jwt-issuers.js';
+import { readKeyFile } from './key-file.js';
+import { parsePath } from './path-value.js';
+import { standardPostgresUrl } from './postgres-url.js';
+import type { TextForm } from './setting-row.js';
+import { pasteErrorIn } from './paste-errors.js';
+
+/** Longest name that Postgres keeps, in bytes. */
+export const postgresNameBytesMax = 63;
+
+/** What each form accepts, to follow "takes". */
+export const acceptedTexts: Readonly<Record<TextForm, string>> = {
+  postgresUrl: 'postgres://user@host:port/database, and parameters after a "?"',
+  secret: 'a non-empty string',
+  secretFile: 'the path of a file that can be read and is not empty',
+  keyFile: 'the path of a file with one key on each line',
+  file: 'the path of a file',
+  folder: 'the path of a folder',
+  schema: 'a name of 1 to 63 bytes that does not start with "pg_"',
+  issuers: 'a JSON object of issuers by name',
+};
+
+/** The value of a text. Undefined if its form does not accept it. */
+export function parseText(form: TextForm, text: string): string | undefined {
+  const trimmedUnless = (fault: string | null): string | undefined => (fault === null ? text.trim() : undefined);
+  switch (form) {
+    case 'postgresUrl':
+      return standardPostgresUrl(text);
+    case 'secret':
+      return text === '' || endsWithLineEnd(text) ? undefined : text;
+    case 'secretFile': {
+      const read = readSecretFile(text);
+      return 'secret' in read ? read.secret : undefined;
+    }
+    case 'keyFile': {
+      const read = readKeyFile(text);
+      return 'keys' in read ? read.keys.join('\n') : undefined;
+    }
+    case 'file':
+    case 'folder':
+      return parsePath(text);
+    case 'issuers':
+      return trimmedUnless(faultOfIssuers(text));
+    case 'schema':
+      return isSchemaName(text) ? text : undefined;
+  }
+}
+
+/** No password that is typed or sent ends with one, but a variable that is filled from a file can. */
+export function endsWithLineEnd(text: string): boolean {
+  return /[\r\n]$/.test(text);
+}
+
+/** Postgres truncates longer names, and reserves `pg_` for itself. */
+function isSchemaName(text: string): boolean {
+  return (
+    text !== '' &&
+    !text.startsWith('pg_') &&
+    !text.includes('\0') &&
+    pasteErrorIn(text) === null &&
+    Buffer.byteLength(text) <= postgresNameBytesMax
+  );
+}
+
+/** The secret in a file, or why there is none, to follow the name of the file. */
+type SecretFile = { readonly secret: string } | { readonly fault: string };
+
+/** Reads a file that contains a secret and at most one line end after it. */
+export function readSecretFile(text: string): SecretFile {
+  const path = parsePath(text);
+  if (path === undefined) {
+    return { fault: '' };
+  }
+  try {
+    return secretIn(readFileSync(path));
+  } catch (error) {
+    return { fault: `it cannot be read (${error instanceof Error ? error.message : String(error)})` };
+  }
+}
+
+/** Parses the content of a secret's file. */
+export function secretIn(bytes: Buffer): SecretFile {
+  const read = decodeFileText(bytes);
+  if (read === null) {
+    return { fault: `it ${encodingFault}` };
+  }
+  const secret = read.replace(/\r?\n$/, '');
+  if (secret === '') {
+    return { fault: 'it is empty' };
+  }
+  return /[\r\n]$/.test(secret) ? { fault: 'it has more than one newline after the secret' } : { secret };
+}
