@@ -7,7 +7,12 @@ import { leftOutText, refusalTexts, RestoreSteps } from '../../services/backup/r
 import type { RestoreRequest } from '../../platform/config/reading/offline-commands.js';
 import { usableBytes } from '../../platform/config/table/memory-budget.js';
 import type { Settings } from '../../platform/config/table/settings.js';
-import { bootstrapHardState, bootstrapMembers, bootstrapPosition, newClusterId } from '../../consensus/start/bootstrap.js';
+import {
+  bootstrapHardState,
+  bootstrapMembers,
+  bootstrapPosition,
+  newClusterId,
+} from '../../consensus/start/bootstrap.js';
 import { storageOptions } from '../../storage/storage.config.js';
 import type { SnapshotPlan } from '../../consensus/contract/loop-effects.js';
 import { MonotonicClock } from '../../consensus/loop/monotonic-clock.js';

@@ -220,7 +220,7 @@ describe.each(goldenData())(
       node.start();
       const read = () => node.json('/key?level=stale&limit=1000').catch(() => null);
       await node.until(async () => (await read())?.status === 200, 'serving stale reads');
-      const { items } = (await read())?.body as Page;
+      const { items } = (await node.json('/key?level=stale')).body as Page;
       expect(items.length).toBeGreaterThan(0);
 
       const file = join(root, 'stale.backup');

@@ -82,7 +82,7 @@ describeWithBrowser('the cluster view of the web console', () => {
 
   it('raises the quota alarm, and keeps an edit that the full store refuses', async () => {
     const { quota } = await cluster.client.request<Cluster>('GET', '/cluster');
-    for (let free = Number(quota?.limitBytes) - Number(quota?.usedBytes) - 20_000; free > 0; free -= mebibyte / 2) {
+    for (let free = quota.limitBytes - quota.usedBytes - 20_000; free > 0; free -= mebibyte / 2) {
       await cluster.client.put(`filler/${free}`, 'f'.repeat(Math.min(free, mebibyte / 2)));
     }
     const tab = await cluster.open('cluster');
