@@ -67,9 +67,12 @@ describe('at a silent node', () => {
     expect(to(path)).toHaveLength(1);
   });
 
-  it('waits six seconds if the probe gets 404', async () => {
+  it.each([
+    [404, 'NOT_FOUND'],
+    [503, 'UPGRADE_PENDING'],
+  ])('waits six seconds if the probe gets %d %s', async (status, code) => {
     const { client, to } = clientOf((request) =>
-      request.node === 'b' && isProbe(request) ? problem(404, 'NOT_FOUND') : frozenA(request),
+      request.node === 'b' && isProbe(request) ? problem(status, code) : frozenA(request),
     );
     expect(await outcomeAfter(6100, client.put('k', 1))).toEqual(written);
     expect(to('/key').map(({ atMs }) => atMs)).toEqual([0, 6000]);

@@ -15,7 +15,7 @@ export interface ProbeOptions {
   readonly repeatsLookups: boolean;
 }
 
-/** `degraded`: another member has failed. `unsupported`: a proxy refuses the route. */
+/** `degraded`: another member has failed. `unsupported`: a proxy refuses the route, or a restored cluster of 0.8.0 ignores expiries. */
 export type ProbeOutcome = 'healthy' | 'degraded' | 'unsupported' | 'failed';
 
 /** Sends the `GET /probe` requests of one client. */
@@ -82,9 +82,9 @@ export class Prober {
 }
 
 function outcomeOf(status: number, text: string): ProbeOutcome {
-  const { degraded } = objectIn(text) ?? {};
+  const { degraded, code } = objectIn(text) ?? {};
   if (typeof degraded === 'boolean') {
     return degraded ? 'degraded' : 'healthy';
   }
-  return status < 500 ? 'unsupported' : 'failed';
+  return status < 500 || code === 'UPGRADE_PENDING' ? 'unsupported' : 'failed';
 }
