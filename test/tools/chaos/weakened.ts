@@ -81,7 +81,7 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
     patches: [
       {
         file: 'services/watch/watch-begin.js',
-        from: 'await this.barrier.wait(context, freshness, lock === null ? historyLevel : leaseLevel);',
+        from: 'await this.barrier.wait(context, freshness);',
         to: `if (cursor !== null) {
           return { revision: Math.min(cursor, this.store.revision()), withPresent: false };
         }`,

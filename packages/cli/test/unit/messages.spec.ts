@@ -20,7 +20,8 @@ it.each<[string, ErrorFacts, keyof typeof exitCodes]>([
 });
 
 /** Texts that users of this program never see: help and logs of nodes, the API document, and answers to requests that it does not send. */
-const unseen = /^(config|consensus|embedded)\b|\/(conditions|key-body)\.|examples|api-docs|dto|controller|openapi/;
+const unseen =
+  /^(platform\/config|consensus|raftd\/embedded)\b|\/(conditions|key-body)\.|examples|api-docs|dto|controller|openapi/;
 
 it('texts of the nodes that name a request name a command here', () => {
   const request = /\b(GET|POST|PUT|PATCH|DELETE) \//;
