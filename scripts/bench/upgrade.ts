@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { bytesLevel, levelMax, schemaLevel } from '../../src/state-machine/index.js';
+import { levelMax } from '../../src/state-machine/index.js';
 import { mainFile, projectFolder } from '../../test/support/cluster/build.js';
 import { RetryingWriters } from '../../test/support/cluster/retrying-writers.js';
 import { askEverything } from './ask-everything.js';
 import { builtClient } from './built-client.js';
-import { checkBytesReadable, checkBytesRefused } from './bytes-upgrade.js';
 import { command, readNames, UsageError } from './command.js';
 import { programIn } from './compare/builds.js';
 import { EditedDocument } from './edited-document.js';
@@ -16,8 +15,6 @@ import { verifyWrites } from './verify-writes.js';
 
 const WRITERS = 4;
 const PAUSE_AFTER_FAILURE_MS = 10;
-/** The first level with locks. */
-const LOCKS_LEVEL = 3;
 const PLACES = ['1', '2', '3'] as const;
 /** Frequent snapshots and a short log: a node that was down is sent a snapshot. Checksums are compared all the time. */
 const FLAGS = ['--snapshot-entries', '500', '--log-keep-entries', '200', '--checksum-interval-ms', '250'];
@@ -28,7 +25,7 @@ const defaults = { from: '', order: PLACES.join(), kill: false, writes: 2000 };
  * Upgrades three nodes of another build to this one, one after the other, while clients write and read, and the client
  * packages of both builds hold locks and wait for them. Each node is put back and upgraded again before the next. After each
  * step every node leads in turn, and all nodes are sent every kind of request. At last the level rises if this build has a higher
- * one, which ends the way back. If the other build has no locks, they begin then.
+ * one, which ends the way back.
  */
 export const upgrade = command(defaults, async ({ from, order, kill, writes }) => {
   const other = programIn(from);
@@ -49,8 +46,8 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
     // A read that is wrong shows at the end.
     reads.catch(() => undefined);
     const level = await cluster.level();
-    let locks = level < LOCKS_LEVEL ? null : new LockLoad(urls, { old: await builtClient(from), new: current });
-    const document = level < schemaLevel ? null : new EditedDocument(urls, current);
+    const locks = new LockLoad(urls, { old: await builtClient(from), new: current });
+    const document = new EditedDocument(urls, current);
     const step = async (what: string, change: () => Promise<void>): Promise<void> => {
       await writers.successes(writes);
       const fromMs = performance.now();
@@ -58,8 +55,8 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
       await writers.successes(WRITERS);
       const pauseMs = Math.round(writers.longestPauseMs({ fromMs, untilMs: performance.now() }));
       const answered = await askEverything(cluster);
-      await document?.edit();
-      await locks?.progress();
+      await document.edit();
+      await locks.progress();
       console.log(`${what}: ${pauseMs} ms without a write at most, ${answered} requests answered as they should be`);
     };
     await step('no node upgraded', () => Promise.resolve());
@@ -80,19 +77,8 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
         }
       }
     }
-    if (level < bytesLevel) {
-      await checkBytesRefused(urls);
-    }
     if (level < levelMax) {
       await step(`level raised from ${level} to ${levelMax}`, () => raiseLevel(cluster, other));
-    }
-    if (level < bytesLevel && locks !== null) {
-      await checkBytesReadable(urls, await builtClient(from));
-      console.log('bytes were refused before their level; the old client lists and watches them now');
-    }
-    if (locks === null) {
-      locks = new LockLoad(urls, { new: current });
-      await step('first locks taken', () => Promise.resolve());
     }
     console.log(await locks.finish());
     end.abort();
