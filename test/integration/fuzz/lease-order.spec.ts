@@ -1,5 +1,5 @@
-import { expect, test } from '@jest/globals';
-import { encodeCommand, KeyValueStore } from '../../../src/state-machine/index.js';
+import { expect, jest, test } from '@jest/globals';
+import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import { startHttp } from '../../support/http/http-harness.js';
 import { Replicas } from '../../tools/fuzz/replicas.js';
 
@@ -7,7 +7,9 @@ test.each([
   [4, 'cab'],
   [5, 'abc'],
 ])('at level %i the keys c, a and b of a lease are deleted in the order %s', async (level, order) => {
-  const http = await startHttp();
+  const http = await startHttp({}, { level: 0 });
+  // The requests stand in for the log of an earlier release, since a node refuses them at such a level.
+  jest.spyOn(http.raft, 'level', 'get').mockReturnValue(levelMax);
   try {
     const { app, store } = http;
     const replicas = new Replicas(store, new KeyValueStore());

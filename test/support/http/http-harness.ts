@@ -61,7 +61,9 @@ export async function startHttp(
 ): Promise<HttpHarness> {
   const settings: Settings = { ...defaultSettings(), ...overrides };
   const store = new KeyValueStore(limits);
-  raiseLevel(store, level);
+  if (level !== 0) {
+    raiseLevel(store, level);
+  }
   const self = {
     id: settings.id,
     instanceId: 'instance-1',

@@ -8,14 +8,8 @@ import { Replica } from '../../../src/consensus/replica.js';
 import { decodeText } from '../../../src/shared/lib/bytes.js';
 import { Random } from '../../../src/shared/lib/random.js';
 import { Scheduler } from '../../../src/consensus/ports/scheduler.port.js';
-import {
-  decodeCommand,
-  encodeCommand,
-  levelMax,
-  quotaLevel,
-  authLevel,
-  ttlMsMax,
-} from '../../../src/state-machine/index.js';
+import { levelMin } from '../../../src/services/gateway/required-level.js';
+import { decodeCommand, encodeCommand, levelMax, ttlMsMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { patienceMs } from '../../support/eventually.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
@@ -51,7 +45,8 @@ export class Session {
     const random = new Random(seed);
     seedLeaseIds(random.fork());
     const settings = { ...limits, rootTokenFile: rootSecret, requestTimeoutMs: patienceMs };
-    const session = new Session(new Inputs(random, limits), await startHttp(settings), await startHttp(settings));
+    const startEmpty = (): Promise<HttpHarness> => startHttp(settings, { level: 0 });
+    const session = new Session(new Inputs(random, limits), await startEmpty(), await startEmpty());
     try {
       await session.start();
       while (session.sent.length < requestCount) {
@@ -84,7 +79,7 @@ export class Session {
     await this.node.app.listen(0, '127.0.0.1');
     await this.propose({
       kind: 'level',
-      level: this.inputs.oneOf([authLevel, quotaLevel, levelMax, levelMax]),
+      level: this.inputs.oneOf([levelMin, levelMin, levelMax, levelMax]),
       revisionBump: 0,
     });
     await this.propose({ kind: 'rights', step: 'root', digest: digestOf(rootSecret), replaces: false });

@@ -232,7 +232,7 @@ test('the errors that a caller handles are listed, and the general ones share a 
   const statusesOf = (method: string) =>
     Object.keys(document.paths['/key/{path}']?.[method]?.responses ?? {}).join(' ');
   expect(statusesOf('put')).toBe('200 307 400 404 409 412 413 422 504 507 default');
-  expect(statusesOf('get')).toBe('200 304 307 400 404 410 412 503 504 default');
+  expect(statusesOf('get')).toBe('200 304 307 400 404 410 412 504 default');
 });
 
 test('every integer that can exceed 32 bits has the format int64, because generators choose 32 bits otherwise', () => {
