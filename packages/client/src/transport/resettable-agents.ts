@@ -55,6 +55,7 @@ export class TlsAgent extends HttpsAgent {
       try {
         // The base class resumes sessions, sends the server name and verifies the certificate.
         const secure = super.createConnection({ ...options, socket: tcp } as RequestOptions) as Socket;
+        expectHandshake(secure);
         done(null, adopt({ connection: secure, tcp: tcp.off('error', fail) }));
       } catch (error) {
         tcp.destroy(new NotSentError(error, true));
@@ -71,6 +72,16 @@ export class TlsAgent extends HttpsAgent {
 function adopt({ connection, tcp }: Record<'connection' | 'tcp', Socket>): Socket {
   tcpSockets.set(connection, tcp);
   return connection.on('error', () => undefined);
+}
+
+/**
+ * Node destroys a connected socket that has unread bytes when a request gets it, and so would one whose server has already responded
+ * to the handshake. This hides the method by which it looks, until the handshake is complete.
+ */
+function expectHandshake(secure: Socket): void {
+  const handle = (secure as Socket & { readonly _handle: { hasPendingRead?: undefined } })._handle;
+  handle.hasPendingRead = undefined;
+  secure.once('secureConnect', () => delete handle.hasPendingRead);
 }
 
 /** An interceptor removes all listeners when its request ends. During a handshake, the error of the canceled write follows after that. */
