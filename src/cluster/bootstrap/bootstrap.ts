@@ -10,7 +10,7 @@ import { bootstrapClusterId, bootstrapPosition } from '../../consensus/start/boo
 import type { InitialMember } from '../../consensus/start/bootstrap.js';
 import { assert } from '../../shared/lib/assert.js';
 import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
-import { levelMin } from '../../services/gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 import { levelMax } from '../../state-machine/index.js';
 import { MemberClient } from '../client/member-client.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';

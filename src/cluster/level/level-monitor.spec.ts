@@ -5,7 +5,7 @@ import type { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import { levelMin } from '../../services/gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 import { decodeCommand, levelMax } from '../../state-machine/index.js';
 import type { Bootstrap } from '../bootstrap/bootstrap.js';
 import { versionOfLevel } from './member-levels.js';

@@ -6,7 +6,7 @@ import type { RequestOptions } from '../../consensus/raft.service.js';
 import { Periodic } from '../../platform/lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
-import { belowLevelMin, levelMin } from '../../services/gateway/required-level.js';
+import { belowLevelMin, levelMin } from '../../shared/rules/minimum-level.js';
 import { levelMax } from '../../state-machine/index.js';
 import { Bootstrap } from '../bootstrap/bootstrap.js';
 import { commonLevel, membersBelow } from './member-levels.js';

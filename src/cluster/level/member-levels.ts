@@ -1,5 +1,5 @@
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { levelMin } from '../../services/gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 import { levelMax } from '../../state-machine/index.js';
 
 /** What a node knows about the levels that the members' versions support. */

@@ -9,7 +9,7 @@ import type { RequestContext, Deadline } from '../../services/context/request-co
 import { Problem } from '../../services/context/problem.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import type { JoinBody } from '../dto/members.dto.js';
-import { levelMin } from '../../services/gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 import { versionOfLevel } from '../level/member-levels.js';
 import { MembersFile } from '../removal/members-file.js';
 import { joinProblem, removalProblem } from '../removal/refused-change.js';

@@ -8,7 +8,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { NodeSecrets } from '../../services/auth/node-secrets.js';
-import { belowLevelMin, levelMin } from '../../services/gateway/required-level.js';
+import { belowLevelMin, levelMin } from '../../shared/rules/minimum-level.js';
 import { LagMonitor } from '../../services/health/lag-monitor.js';
 import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
 import { KeyValueStore } from '../../state-machine/index.js';

@@ -16,7 +16,7 @@ import { scopeText } from '../context/expiry.js';
 import type { Expiry } from '../context/expiry.js';
 import { Problem } from '../context/problem.js';
 import { ReadBarrier } from './read-barrier.js';
-import { levelMin } from './required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 
 /** Only lets time pass. It needs no permission, and an overloaded node or a nearly full disk still accepts it. */
 const tick = { idempotency: null, command: { kind: 'lease', step: 'expire' } } as const;

@@ -7,7 +7,8 @@ import { Scheduler } from '../../consensus/ports/scheduler.port.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Deadline } from '../context/request-context.js';
 import type { RequestContext } from '../context/request-context.js';
-import { levelMin, levelRefusal } from './required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
+import { levelRefusal } from './required-level.js';
 
 /** How current the state must be for a read. */
 export interface Freshness {

@@ -4,7 +4,8 @@ import { SETTINGS } from '../../platform/config/config.module.js';
 import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress } from '../../consensus/reports/raft-status.js';
-import { levelMin, levelRefusal } from '../gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
+import { levelRefusal } from '../gateway/required-level.js';
 
 /** A member counts as failed after missing this many heartbeats. By default that is before a client's first probe. */
 const missedHeartbeatsMax = 4;

@@ -16,7 +16,7 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { leaseNotFound } from '../gateway/refusals.js';
 import { Keepalives } from './keepalives.js';
-import { levelMin } from '../gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 import { randomLease } from './random-lease.js';
 
 /** Most leases of one list. */

@@ -12,7 +12,7 @@ import { Gateway } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
-import { levelMin } from '../gateway/required-level.js';
+import { levelMin } from '../../shared/rules/minimum-level.js';
 import { JwtVerifier } from '../jwt/jwt-verifier.js';
 import { tokenInfo } from '../../shared/protocol/stored-tokens.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';

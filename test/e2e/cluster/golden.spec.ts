@@ -7,7 +7,7 @@ import { listJobs, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { JobRun } from '../../../packages/client/src/index.js';
 import { systemRuntime } from '../../../packages/client/src/runtime.js';
 import { at } from '../../../src/shared/lib/assert.js';
-import { levelMin } from '../../../src/services/gateway/required-level.js';
+import { levelMin } from '../../../src/shared/rules/minimum-level.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nodes.js';
 import type { NamedNode } from '../../support/golden/named-nodes.js';

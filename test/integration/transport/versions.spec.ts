@@ -6,7 +6,7 @@ import { ownVersions } from '../../../src/transport/wire/hello.js';
 import { encodeMessage, messageFormatVersion } from '../../../src/transport/wire/message-codec.js';
 import { until } from '../../support/eventually.js';
 import { LogLines, TestPeer } from './peers.js';
-import { levelMin } from '../../../src/services/gateway/required-level.js';
+import { levelMin } from '../../../src/shared/rules/minimum-level.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 
 /** What a program that is newer would send in place of a payload; called for each frame of one side. */

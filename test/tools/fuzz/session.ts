@@ -8,7 +8,7 @@ import { Replica } from '../../../src/consensus/replica.js';
 import { decodeText } from '../../../src/shared/lib/bytes.js';
 import { Random } from '../../../src/shared/lib/random.js';
 import { Scheduler } from '../../../src/consensus/ports/scheduler.port.js';
-import { levelMin } from '../../../src/services/gateway/required-level.js';
+import { levelMin } from '../../../src/shared/rules/minimum-level.js';
 import { decodeCommand, encodeCommand, levelMax, ttlMsMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { patienceMs } from '../../support/eventually.js';

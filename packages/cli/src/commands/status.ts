@@ -8,6 +8,7 @@ import type {
   Warning,
 } from '../../../../src/shared/protocol/cluster.js';
 import { sizeText } from '../../../../src/shared/lib/size-text.js';
+import { levelMin } from '../../../../src/shared/rules/minimum-level.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { clusterWarnings, warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
@@ -107,7 +108,7 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
 
 /** About a cluster that works. */
 function verdictOf(
-  { failuresTolerated, members }: Cluster,
+  { failuresTolerated, level, members }: Cluster,
   { node, storage }: NodeStatus,
   warnings: readonly Warning[],
 ): readonly [Style, string] {
@@ -116,6 +117,12 @@ function verdictOf(
     return [
       'yellow',
       `The cluster has a leader, but the storage of ${node.id} does not respond. Check its Postgres server or its disk.`,
+    ];
+  }
+  if (level < levelMin) {
+    return [
+      'yellow',
+      `The cluster is at level ${level}, where upgraded nodes take no writes. Run \`raftctl level raise\`.`,
     ];
   }
   if (warnings.length > 0) {

@@ -8,10 +8,20 @@ const responses = {
   '/cluster/warnings': { warnings: [], unchecked: [], storage: [] },
 };
 
-async function expectStatus(usedBytes: number | null, nowMs: () => number, out: unknown): Promise<void> {
+interface Facts {
+  readonly usedBytes?: number | null;
+  readonly nowMs?: () => number;
+  readonly level?: number;
+}
+
+async function expectStatus({ usedBytes = 1, nowMs = Date.now, level = 9 }: Facts, out: unknown): Promise<void> {
   const node = { id: 'n1', phase: 'running', exclusion: null, failure: null };
   const status = { node, tokensRequired: true, storage: { usedBytes }, warnings: [] };
-  const bodies = (): Record<string, unknown> => ({ ...responses, '/status': { ...status, time: new Date(nowMs()) } });
+  const bodies = (): Record<string, unknown> => ({
+    ...responses,
+    '/cluster': { ...responses['/cluster'], level },
+    '/status': { ...status, time: new Date(nowMs()) },
+  });
   await withServer(
     ({ url = '' }, response) => response.end(JSON.stringify(bodies()[url.replace(/\?.*/, '')])),
     async (endpoint) => {
@@ -25,9 +35,13 @@ it.each([
   [1, 'The cluster is healthy'],
   [null, 'the storage of n1 does not respond'],
 ])('if the storage reports a size of %j, the status says: %s', async (usedBytes, headline) => {
-  await expectStatus(usedBytes, Date.now, expect.stringContaining(headline));
+  await expectStatus({ usedBytes }, expect.stringContaining(headline));
 });
 
 it('the status names a wrong clock that all members share', async () => {
-  await expectStatus(1, () => 0, expect.stringMatching(/CLOCK_SKEW on n1: .*behind.*this machine/));
+  await expectStatus({ nowMs: () => 0 }, expect.stringMatching(/CLOCK_SKEW on n1: .*behind.*this machine/));
+});
+
+it('the status does not call a cluster below the minimum level healthy', async () => {
+  await expectStatus({ level: 7 }, expect.stringMatching(/^The cluster is at level 7.*raftctl level raise/));
 });

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MembershipConflictError, RemovalRefusedError } from '../../../../src/consensus/callers/consensus.errors.js';
 import { Configuration } from '../../../../src/raft/index.js';
 import type { Member } from '../../../../src/raft/index.js';
-import { levelMin } from '../../../../src/services/gateway/required-level.js';
+import { levelMin } from '../../../../src/shared/rules/minimum-level.js';
 import { levelMax } from '../../../../src/state-machine/index.js';
 import { raiseLevel, startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Configuration } from '../../../../src/raft/index.js';
 import { Gateway } from '../../../../src/services/gateway/gateway.js';
-import { levelMin } from '../../../../src/services/gateway/required-level.js';
+import { levelMin } from '../../../../src/shared/rules/minimum-level.js';
 import { HistoryMetadataTask } from '../../../../src/services/kv/history-metadata-task.js';
 import { QuotaService } from '../../../../src/services/quota/quota.service.js';
 import { TokenMonitor } from '../../../../src/services/token/token-monitor.js';
@@ -46,7 +46,7 @@ test('neither does a task of the node', async () => {
   expect(proposals.flatMap(({ mock }) => mock.calls)).toEqual([]);
 });
 
-test('the node is unready, sends writers elsewhere, and names the remedy, which works while a member is down', async () => {
+test('the node is unready, sends writers elsewhere, and names the remedy, for which it awaits no other member', async () => {
   const ask = async (method: string, url: string, body?: unknown) =>
     (await node.send(method, url, bearer(node.root), body)).json<{ checks: { name: string }[] }>();
   const levelCheck = async () => (await ask('GET', '/readyz?verbose')).checks.find(({ name }) => name === 'level');
