@@ -43,12 +43,13 @@ export function stepsOf(file: string, heading: string): Step[] {
 }
 
 /**
- * Asserts that each line of the step's documented output was printed, in that order. Numbers, the widths of columns and
- * the roles of members may differ, and `...` stands for any text.
+ * Asserts that each line of the step's documented output was printed, in that order. Numbers, sizes, the widths of columns
+ * and the roles of members may differ, and `...` stands for any text.
  */
 export function assertOutput({ script, output }: Step, printed: string): void {
   const normalized = (text: string): string =>
     text
+      .replace(/\b[\d.]+ (?:[KMGT]i)?B\b/g, 'size')
       .replace(/\d+/g, '0')
       .replace(/\b(leader|follower)\b/g, 'role')
       .replace(/ +/g, ' ');
