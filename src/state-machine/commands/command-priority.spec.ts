@@ -13,7 +13,7 @@ const costOf = (bytes: Uint8Array) => bulkCostOf(bytes, (prefix) => (prefix === 
 const entriesOf = (count: number) =>
   Array.from({ length: count }, (_, place) => ({ key: `ké${place}`, value: encodeText(String(place)) }));
 
-test('only the revocation of a token passes every full state', () => {
+test('only the revocation of a token, and the level that it may need first, pass every full state', () => {
   const verdicts = (command: Command) => [remedyOf, isUrgent, freesSpace].map((ask) => ask(encode(command)));
   expect(verdicts({ kind: 'rights', step: 'remove', id: 'abc' })).toEqual(['revocation', true, true]);
   expect(verdicts({ kind: 'rights', step: 'root', digest: 'a'.repeat(64), replaces: true })).toEqual([
@@ -21,6 +21,7 @@ test('only the revocation of a token passes every full state', () => {
     true,
     true,
   ]);
+  expect(verdicts({ kind: 'level', level: 9, revisionBump: 0 })).toEqual(['revocation', true, true]);
   expect(verdicts({ kind: 'rights', step: 'require', required: true })).toEqual([null, false, false]);
   expect(verdicts({ kind: 'deletePrefix', prefix: 'a' })).toEqual(['purge', false, true]);
   expect(verdicts({ kind: 'delete', key: 'a', condition: null })).toEqual([null, false, true]);

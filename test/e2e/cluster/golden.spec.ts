@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
@@ -139,13 +139,13 @@ describe.each(goldenData())(
     });
 
     /** Copies the data, and starts no node. */
-    async function prepare(part: 'sqlite' | 'alone'): Promise<GoldenCluster> {
+    async function prepare(part: 'sqlite' | 'alone', flags: readonly string[] = []): Promise<GoldenCluster> {
       const cluster = expected[part];
       const ids = cluster.nodes.map(({ id }) => id);
       cpSync(join(folder, part), root, { recursive: true });
       nodes = await namedNodes(ids, {
         folder: root,
-        args: cluster.state.boundTokens === undefined ? [] : ['--jwt-issuers', issuer.setting()],
+        args: [...flags, ...(cluster.state.boundTokens === undefined ? [] : ['--jwt-issuers', issuer.setting()])],
         env: hasLeasesAndTokens ? rootTokenEnv(root) : {},
         strangers: ['node04'],
       });
@@ -211,6 +211,18 @@ describe.each(goldenData())(
       });
       await node.ready();
       expect((await node.json('/key/risen?level=consistent')).body).toEqual({ risen: 1 });
+    });
+
+    it('rise on a full disk, so that keys can be deleted', async () => {
+      const { bavail, bsize } = statfsSync(root);
+      const { state } = await prepare('alone', ['--storage-reserve-bytes', String(2 * bavail * bsize)]);
+      const node = at(nodes, 0);
+      node.start();
+      await node.ready();
+      const { key } = at(state.keys, 0);
+      expect(await node.send('POST', '/txn', {}, { then: [{ op: 'delete', key }] })).toMatchObject({
+        revision: state.revision + 1,
+      });
     });
 
     it('serve stale reads and a stale backup without a quorum', async () => {
