@@ -57,8 +57,8 @@ const rooms = {
   cluster: [
     'dto',
     'client',
-    'bootstrap',
     'level',
+    'bootstrap',
     'recovery',
     'alarms',
     'warnings',

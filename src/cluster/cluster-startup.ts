@@ -10,6 +10,7 @@ import { NodeLifecycle } from '../platform/lifecycle/node-lifecycle.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
 import { MemberClient } from './client/member-client.js';
 import { Bootstrap } from './bootstrap/bootstrap.js';
+import { firstLevelCommand } from './bootstrap/first-commands.js';
 import { joinCluster } from './joining/joiner.js';
 import { MembersFile } from './removal/members-file.js';
 
@@ -47,7 +48,7 @@ export class ClusterStartup {
       }
       void this.updateAddresses();
     } else if (join.length === 0) {
-      await this.enrollment.bootstrapAlone();
+      await this.enrollment.bootstrapAlone([firstLevelCommand]);
     } else if (bootstrapExpect === 0 || !(await this.bootstrap.run(this.signal))) {
       await this.join();
     }

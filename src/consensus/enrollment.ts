@@ -54,21 +54,22 @@ export class Enrollment {
    *
    * @throws FoundingRefusedError in that case; nothing was changed.
    */
-  async bootstrapAlone(): Promise<void> {
+  async bootstrapAlone(commands: readonly Uint8Array[]): Promise<void> {
     const { nodeId: id, instanceId } = this.requireJoining();
     const { haddr: httpAddr, raddr: raftAddr, dialBackoffMaxMs } = this.settings;
     const interrupted = Promise.race([this.greeted.promise, once(this.signal, 'abort')]);
     await withinTime(interrupted, greetingWindowFactor * dialBackoffMaxMs);
-    await this.bootstrap([{ id, instanceId, httpAddr, raftAddr }]);
+    await this.bootstrap([{ id, instanceId, httpAddr, raftAddr }], commands);
   }
 
   /**
    * Makes this node one of the first members of a cluster, which all store the same entry. The entry is durable before the node takes
    * part.
    *
+   * @param commands - See {@link bootstrapWrite}.
    * @throws FoundingRefusedError if a cluster that knows the id of this node has contacted it; nothing was changed.
    */
-  async bootstrap(members: readonly InitialMember[]): Promise<void> {
+  async bootstrap(members: readonly InitialMember[], commands: readonly Uint8Array[]): Promise<void> {
     const identity = this.requireJoining();
     // Another member of the same cluster may be running already.
     const clusterId = bootstrapClusterId(members);
@@ -76,7 +77,7 @@ export class Enrollment {
     if (greeting !== undefined) {
       throw new FoundingRefusedError(bootstrapRefusal(this.settings.id, greeting));
     }
-    const write = bootstrapWrite(members);
+    const write = bootstrapWrite(members, commands);
     await this.log.setClusterId(clusterId, write);
     const names = members.map(({ id }) => id).join(', ');
     this.logger.log(`bootstrapped cluster ${clusterId} with ${names}: there were no data in ${this.loader.place}`);

@@ -10,12 +10,12 @@ import { bootstrapClusterId, bootstrapPosition } from '../../consensus/start/boo
 import type { InitialMember } from '../../consensus/start/bootstrap.js';
 import { assert } from '../../shared/lib/assert.js';
 import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
-import { levelMin } from '../../shared/rules/minimum-level.js';
 import { levelMax } from '../../state-machine/index.js';
 import { MemberClient } from '../client/member-client.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { emptyNodes, nameOf, nextStep } from './bootstrap-step.js';
 import type { BootstrapStep } from './bootstrap-step.js';
+import { firstCommands } from './first-commands.js';
 import { resolvePeers } from './resolve-peers.js';
 
 /** The timeout for one response, and the mean delay between polls, in milliseconds. */
@@ -28,9 +28,9 @@ const PAUSE_MS = 250;
  */
 @Injectable()
 export class Bootstrap {
-  /** The highest level that all nodes reported with which this one bootstrapped its cluster; otherwise `levelMin`. */
-  foundersLevel = levelMin;
   private sees: readonly string[] = [];
+  /** Of the latest poll, and of the last one that every node responded to: a founder can be down once it has stored its cluster. */
+  private reports: { latest: readonly PeerReport[]; complete: readonly PeerReport[] } = { latest: [], complete: [] };
   /** Set before anything is stored. From then on this node reports itself as a member of that cluster. */
   private initialCluster: { readonly clusterId: string; readonly members: readonly InitialMember[] } | null = null;
 
@@ -104,24 +104,20 @@ export class Bootstrap {
     const reports = responses.flatMap(({ report }) => report ?? []);
     const refusals = responses.flatMap(({ refusal }) => refusal ?? []);
     this.sees = emptyNodes(reports).map(nameOf);
+    this.reports = { latest: reports, complete: reports.length === peers.length ? reports : this.reports.complete };
     const { nodeId: id, instanceId } = identity;
     const { bootstrapExpect: expect } = this.settings;
     const step = nextStep({ own: { id, instanceId }, expect, addressCount: peers.length, reports });
-    if (step.kind === 'found') {
-      this.foundersLevel = reportedLevel(step.founders, reports);
-    }
     return step.kind === 'wait' ? { ...step, reason: [step.reason, ...refusals].join('; ') } : step;
   }
 
   private async bootstrap(members: readonly InitialMember[]): Promise<void> {
     this.initialCluster = { clusterId: bootstrapClusterId(members), members };
-    await this.enrollment.bootstrap(members);
+    await this.enrollment.bootstrap(
+      members,
+      firstCommands(members, [...this.reports.latest, ...this.reports.complete]),
+    );
   }
-}
-
-function reportedLevel(founders: readonly InitialMember[], reports: readonly PeerReport[]): number {
-  const levels = founders.map(({ instanceId }) => reports.find((each) => each.instanceId === instanceId)?.levelMax);
-  return Math.min(...levels.map((level) => level ?? levelMin));
 }
 
 function initialMemberOf({ id, instanceId, httpAddr, raftAddr }: InitialMember): InitialMember {

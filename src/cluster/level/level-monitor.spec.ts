@@ -7,7 +7,6 @@ import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import { levelMin } from '../../shared/rules/minimum-level.js';
 import { decodeCommand, levelMax } from '../../state-machine/index.js';
-import type { Bootstrap } from '../bootstrap/bootstrap.js';
 import { versionOfLevel } from './member-levels.js';
 import { LevelMonitor } from './level-monitor.js';
 
@@ -17,7 +16,6 @@ let monitor: LevelMonitor;
 let status: RaftStatus;
 /** By member: the highest level that its program reads; null: not connected. */
 let readable: Record<string, number | null>;
-let bootstrap: Pick<Bootstrap, 'foundersLevel'>;
 /** What a read changes, since it waits until the node has caught up. */
 let caughtUp: Partial<RaftStatus>;
 let warnings: string[];
@@ -29,7 +27,7 @@ function member(id: string, role: Member['role'] = 'voter'): Member {
 beforeEach(() => {
   jest.useFakeTimers({ now: 0 });
   readable = { b: levelMax, c: levelMax };
-  [bootstrap, caughtUp, warnings] = [{ foundersLevel: levelMin }, {}, []];
+  [caughtUp, warnings] = [{}, []];
   const configuration = new Configuration([member('a'), member('b'), member('c', 'learner')]);
   const self = { nodeId: 'a', leaderId: 'a', phase: 'running', level: levelMin, configurationIndex: 5, commitIndex: 7 };
   status = { ...self, configuration, revision: 3 } as RaftStatus;
@@ -54,7 +52,7 @@ beforeEach(() => {
   monitor = new LevelMonitor(
     raft as unknown as RaftService,
     gatewayOver(raft, 0),
-    bootstrap as Bootstrap,
+
     { electionTimeoutMs: 1000 } as Settings,
   );
 });
@@ -88,35 +86,18 @@ test('old data rise while a member is down and the members change, but only to t
   expect(await levelAfter(2 * hourMs)).toBe(levelMin);
 });
 
-test.each([
-  [levelMax, null, levelMax],
-  [levelMin, null, levelMin],
-  [levelMin, levelMin, levelMin],
-  [levelMin, levelMax, levelMax],
-])(
-  'a new cluster whose founders reported %d, with a member that reads %s, starts at %d',
-  async (founders, b, level) => {
-    status = { ...status, level: 0, revision: 0 };
-    [bootstrap.foundersLevel, readable.b] = [founders, b];
-    expect(await levelAfter(0)).toBe(level);
-  },
-);
-
-test('a lone new node finishes its first run only at the highest level', async () => {
+test('a lone node finishes its first run only at the minimum', async () => {
   status = { ...status, level: 0, revision: 0, configuration: new Configuration([member('a')]), leaderId: null };
   caughtUp = { leaderId: 'a' };
   await monitor.run();
-  expect(status.level).toBe(levelMax);
+  expect(status.level).toBe(levelMin);
 });
 
-test.each([
-  { level: 0, revision: 3 },
-  { level: levelMin, revision: 0 },
-])('a leader that replays its log up to %j does not take its cluster for new', async (replayed) => {
-  status = { ...status, level: 0, revision: 0 };
-  caughtUp = replayed;
+test('a leader that only replays its log proposes no level', async () => {
+  status = { ...status, level: 0 };
+  caughtUp = { level: levelMax };
   await monitor.run();
-  expect(status.level).toBe(levelMin);
+  expect(status.level).toBe(levelMax);
 });
 
 test.each([

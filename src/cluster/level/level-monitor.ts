@@ -8,7 +8,6 @@ import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
 import { belowLevelMin, levelMin } from '../../shared/rules/minimum-level.js';
 import { levelMax } from '../../state-machine/index.js';
-import { Bootstrap } from '../bootstrap/bootstrap.js';
 import { commonLevel, membersBelow } from './member-levels.js';
 import type { MemberLevels } from './member-levels.js';
 
@@ -38,7 +37,6 @@ export class LevelMonitor implements PeriodicTask {
   constructor(
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
-    private readonly bootstrap: Bootstrap,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -81,27 +79,27 @@ export class LevelMonitor implements PeriodicTask {
   }
 
   /**
-   * The level to which a leader raises a new cluster or old data, without waiting for other members: neither has a version to roll
-   * back to. Null if this node cannot raise it now, or was only replaying its log.
+   * The level to which a leader raises old data, without waiting for other members: they have no version to roll back to. Null if
+   * this node cannot raise it now, or was only replaying its log.
    */
   private async firstLevel(): Promise<number | null> {
     if (!(await this.catchUp()) || this.raft.level >= levelMin) {
       return null;
     }
     const { level, revision, leaderId, nodeId } = this.raft.status();
-    const isNew = level === 0 && revision === 0;
     if (leaderId === nodeId) {
-      return isNew ? Math.max(this.bootstrap.foundersLevel, commonLevel(this.memberLevels())) : levelMin;
+      return levelMin;
     }
+    const isNew = level === 0 && revision === 0;
     if (!isNew && !this.hasWarned && leaderId !== null && this.heldBackBy().includes(leaderId)) {
-      // A leader of the last release would wait for an hour.
+      // A leader of the last release waits for an hour, unless its cluster is new.
       this.hasWarned = true;
       this.raft.recordWarning(belowLevelMin(level));
     }
     return null;
   }
 
-  /** A lone node is about to lead, so its first run can raise the level before it serves any client. */
+  /** A lone node is about to lead, so it has its level after its first run, before it serves any client. */
   private async catchUp(): Promise<boolean> {
     const { configuration, nodeId, leaderId } = this.raft.status();
     const isLone = configuration.members.length === 1 && configuration.isVoter(nodeId);

@@ -47,12 +47,14 @@ export function bootstrapClusterId(members: readonly Pick<InitialMember, 'id' | 
  * The write that bootstraps a cluster from empty nodes: a committed first entry that lists them as voters.
  *
  * All later members are added by configuration changes, so that every log begins with the same entry.
+ *
+ * @param commands - Follow it in the same term. They are committed only by the first leader, since another founder may lack them.
  */
-export function bootstrapWrite(members: readonly InitialMember[]): LogWrite {
+export function bootstrapWrite(members: readonly InitialMember[], commands: readonly Uint8Array[] = []): LogWrite {
   const data = encodeConfiguration(bootstrapMembers(members));
   return {
     reset: null,
-    entries: [{ ...bootstrapPosition, kind: 'configuration', timeMs: 0, proposal: null, data }],
+    entries: [{ ...bootstrapPosition, kind: 'configuration', timeMs: 0, proposal: null, data }, ...entriesOf(commands)],
     hardState: bootstrapHardState,
   };
 }
@@ -69,14 +71,18 @@ export function entriesAfterRestore(
 ): readonly Entry[] {
   const { index, term } = bootstrapPosition;
   const isUnused = snapshot?.lastIncludedIndex === index && hardState.currentTerm === term && entries.length === 0;
-  return isUnused
-    ? commands.map((data, offset) => ({
-        index: index + 1 + offset,
-        term,
-        kind: 'command',
-        timeMs: 0,
-        proposal: null,
-        data,
-      }))
-    : [];
+  return isUnused ? entriesOf(commands) : [];
+}
+
+/** The entries behind the bootstrap position, in its term. */
+function entriesOf(commands: readonly Uint8Array[]): Entry[] {
+  const { index, term } = bootstrapPosition;
+  return commands.map((data, offset) => ({
+    index: index + 1 + offset,
+    term,
+    kind: 'command',
+    timeMs: 0,
+    proposal: null,
+    data,
+  }));
 }

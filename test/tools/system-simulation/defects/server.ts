@@ -76,9 +76,9 @@ export const serverDefects: readonly Defect[] = [
     bug: 'a new cluster stays one feature level below the highest',
     edits: [
       {
-        file: 'src/cluster/level/level-monitor.ts',
-        before: 'level: target, revisionBump: 0',
-        after: 'level: Math.min(target, levelMax - 1), revisionBump: 0',
+        file: 'src/cluster/bootstrap/first-commands.ts',
+        before: 'level: levelMax, revisionBump: 0',
+        after: 'level: levelMax - 1, revisionBump: 0',
       },
     ],
     check: 'level',
