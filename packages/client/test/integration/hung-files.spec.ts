@@ -2,10 +2,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as realPause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { FileQueue } from '../../../../src/shared/io/file-queue.js';
 import { hangFile } from '../../../../test/support/hung-file.js';
 import { ConfigCopy } from '../../src/nestjs/config/config-copy.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { scriptedClient, useVirtualTime } from '../support/scripted-client.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftdb-hung-'));
@@ -15,7 +17,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-  jest.useRealTimers();
+  stopVirtualClock();
 });
 
 afterAll(() => {
@@ -55,4 +57,11 @@ it('a hung copyFile holds up no update, and gets the latest values once it respo
   await untilReleased();
   expect(messages).toEqual(Array(4).fill(expect.stringContaining(`${file} has not responded`)));
   expect(readFileSync(file, 'utf8')).toBe('{"version":3}');
+});
+
+it('a slow file takes no time on the clock that advances by itself, so it does not count as hung', async () => {
+  startVirtualClock();
+  const startMs = Date.now();
+  await new FileQueue().run('slow', () => realPause(20));
+  expect(Date.now() - startMs).toBe(0);
 });
