@@ -1,6 +1,6 @@
 import { createReadStream, fstatSync, statSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
-import { fileDecoder } from '../../../src/shared/io/file-text.js';
+import { decodeFileText, encodingFault, fileDecoder } from '../../../src/shared/io/file-text.js';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { inLine } from './output/escape.js';
@@ -54,6 +54,15 @@ export async function readInput(
     }
   }
   return Buffer.concat(chunks);
+}
+
+/** For a file of settings or secrets. Unlike a value, it never has a NUL. */
+export function decodeSettings(bytes: Uint8Array, name: string): string {
+  const text = decodeFileText(bytes);
+  if (text === null) {
+    throw new CommandFailure(`${name} ${encodingFault}.`, exitCodes.wrongUse);
+  }
+  return text;
 }
 
 export function decodeText(bytes: Uint8Array, name: string): string {

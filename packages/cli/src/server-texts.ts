@@ -1,4 +1,4 @@
-/** What texts of the server name, by what does the same here. The first that fits counts. */
+/** What texts of the server and the client name, by what does the same here. The first that fits counts. */
 const ours: readonly (readonly [theirs: string, ours: string])[] = [
   ['GET /cluster shows which members hold it back', '`raftctl level` shows which members hold it back'],
   ['GET /cluster/recovery', '`raftctl recovery`'],
@@ -7,6 +7,9 @@ const ours: readonly (readonly [theirs: string, ours: string])[] = [
   ['GET /status', '`raftctl status`'],
   ['GET /token', '`raftctl token`'],
   ['POST /lease', '`raftctl lease grant`'],
+  ['the TLS option "ca"', 'the file for --cacert'],
+  ['the TLS option "cert"', 'the file for --cert'],
+  ['the TLS option "key"', 'the file for --key'],
   ['with level=stale', 'with --level stale'],
   ['Send a token that is valid, as "Authorization: Bearer ID.SECRET".', 'The cluster requires a valid token.'],
   [' The root token is "root." followed by the secret in the root token file.', ''],

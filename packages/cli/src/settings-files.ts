@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isBareRootSecret } from '../../../src/shared/protocol/tokens.js';
 import { messageOf } from '../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
-import { decodeText, isObject } from './input.js';
+import { decodeSettings, isObject } from './input.js';
 import { placeOfJsonError, withoutPath } from './redaction.js';
 
 export function readFlagFile(flag: string, file: string): Buffer {
@@ -19,7 +19,7 @@ export function readFlagFile(flag: string, file: string): Buffer {
 /** Deployments without tokens may mount an empty file. */
 export function readTokenFile(file: string): string | undefined {
   const name = `--token-file ${file}`;
-  const text = decodeText(readFlagFile('--token-file', file), name);
+  const text = decodeSettings(readFlagFile('--token-file', file), name);
   if (text.trim() === '') {
     process.stderr.write(`Warning: ${name} is empty. Continuing without a token.\n`);
     return undefined;
@@ -31,7 +31,7 @@ export function readTokenFile(file: string): string | undefined {
 export function tokenFileReader(file: string): (() => string) | undefined {
   const name = `--token-file ${file}`;
   return statSync(expanded(file)).isFile()
-    ? () => tokenOf(decodeText(readFlagFile('--token-file', file), name), name)
+    ? () => tokenOf(decodeSettings(readFlagFile('--token-file', file), name), name)
     : undefined;
 }
 
@@ -68,7 +68,7 @@ export function readProfile(name: string, options: readonly string[]): Readonly<
 }
 
 function parseProfiles(file: string): Readonly<Record<string, unknown>> {
-  const text = decodeText(readFlagFile('--profile', file), file);
+  const text = decodeSettings(readFlagFile('--profile', file), file);
   let profiles: unknown;
   try {
     profiles = JSON.parse(text);

@@ -109,6 +109,11 @@ describe('files as people save them', () => {
     expect(clientOptions({ tokenFile: saved(content) }).token).toBe(expected);
   });
 
+  it('names the encoding of a token file in UTF-16 without a mark', () => {
+    const tokenFile = saved(Buffer.from(token, 'utf16le'));
+    expect(() => clientOptions({ tokenFile })).toThrow(/--token-file .*save it as UTF-8/);
+  });
+
   it.each([`Bearer ${token}`, `# production\n${token}`])('refuses the token file %j', (content) => {
     expect(() => clientOptions({ tokenFile: saved(content) })).toThrow(/--token-file .* only the token/);
   });

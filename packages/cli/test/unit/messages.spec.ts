@@ -36,3 +36,8 @@ it('advises larger volumes for a full disk, but not for an exceeded quota', () =
   expect(full({})).toContain('volumes');
   expect(full({ usedBytes: 9, limitBytes: 9 })).toMatch(/^Full\.\n`raftctl status` shows the quota/);
 });
+
+it('names its own flags for the TLS options of the client', () => {
+  const names = ['ca', 'cert', 'key'].map((option) => inCommands(`the TLS option "${option}"`));
+  expect(names).toEqual(['the file for --cacert', 'the file for --cert', 'the file for --key']);
+});

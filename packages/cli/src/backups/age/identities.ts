@@ -1,7 +1,7 @@
 import type { Decrypter } from 'age-encryption';
 import { ageEncodingOf } from '../../../../../src/backup-format/backup-file.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
-import { decodeText, readInput } from '../../input.js';
+import { decodeSettings, readInput } from '../../input.js';
 import { withoutPath } from '../../redaction.js';
 import { keyLines } from './key-lines.js';
 
@@ -21,7 +21,7 @@ export async function addIdentities(decrypter: Decrypter, path: string): Promise
       '--identity-file is encrypted or an SSH key, which raftctl cannot use. Decrypt the backup with `age --decrypt`, and restore the result.',
     );
   }
-  const lines = keyLines(decodeText(bytes, '--identity-file').toUpperCase());
+  const lines = keyLines(decodeSettings(bytes, '--identity-file').toUpperCase());
   if (lines.length === 0) {
     throw wrongUse(`--identity-file contains no key. ${remedy}`);
   }
