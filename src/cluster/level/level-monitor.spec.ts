@@ -49,12 +49,9 @@ beforeEach(() => {
     recordWarning: (text: string) => warnings.push(text),
     recordEvent: () => undefined,
   };
-  monitor = new LevelMonitor(
-    raft as unknown as RaftService,
-    gatewayOver(raft, 0),
-
-    { electionTimeoutMs: 1000 } as Settings,
-  );
+  monitor = new LevelMonitor(raft as unknown as RaftService, gatewayOver(raft, 0), {
+    electionTimeoutMs: 1000,
+  } as Settings);
 });
 
 afterEach(() => {

@@ -2,7 +2,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../platform/config/config.module.js';
 import type { Settings } from '../../platform/config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { readMountedText } from '../../shared/io/mounted-files.js';
 import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
 import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
 import { Periodic } from '../../platform/lifecycle/periodic-task.js';
@@ -34,7 +34,7 @@ export class RecoveryMonitor implements PeriodicTask {
 
   async run(signal: AbortSignal): Promise<void> {
     // If this file hangs, the next read of the members file reports it.
-    const text = await readMountedFile(`${this.settings.membersFile ?? ''}.recovery`).then(String, () => '');
+    const text = await readMountedText(`${this.settings.membersFile ?? ''}.recovery`).catch(() => '');
     const ticket = parseTicket(text);
     const { clusterId, instanceId, phase } = this.raft.status();
     if (text.trim() === '' || phase !== 'running') {

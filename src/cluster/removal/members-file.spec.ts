@@ -21,7 +21,7 @@ afterAll(() => {
 });
 
 /** What the node `id` knows after its first look at a file with this text; null: there is no file, nor a setting. */
-async function look(id: string, text: string | null, isThere = true): Promise<MembersFile> {
+async function look(id: string, text: string | Buffer | null, isThere = true): Promise<MembersFile> {
   const path = join(folder, `${id}-members`);
   if (text !== null && isThere) {
     writeFileSync(path, text);
@@ -43,6 +43,10 @@ it('says who has a place', async () => {
     false,
   ]);
   expect((await look('db-3', '3')).hasPlace).toBe(false);
+});
+
+it('reads the UTF-16 that PowerShell writes', async () => {
+  expect((await look('db-2', Buffer.from('\ufeff3\r\n', 'utf16le'))).count).toBe(3);
 });
 
 it('gives a node without an ordinal no place, and keeps nobody out over it', async () => {

@@ -1,7 +1,7 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../platform/config/config.module.js';
 import type { Settings } from '../../platform/config/table/settings.js';
-import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { readMountedText } from '../../shared/io/mounted-files.js';
 import { counted } from '../../shared/lib/counted.js';
 import { oneLine } from '../../shared/lib/one-line.js';
 import { parseOrdinalName } from '../../shared/rules/ordinal-name.js';
@@ -86,7 +86,7 @@ export class MembersFile implements PeriodicTask {
     }
     const path = this.settings.membersFile ?? '';
     try {
-      const text = (await readMountedFile(path)).toString();
+      const text = await readMountedText(path);
       this.current = parseMemberCount(text);
       if (this.current === null) {
         this.warn(`${path} holds ${JSON.stringify(oneLine(text, shownTextMax))} instead of a number of members`);

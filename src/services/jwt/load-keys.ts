@@ -3,8 +3,7 @@ import { z } from 'zod';
 import type { ProviderMetadata } from '../../shared/protocol/tokens.js';
 import { isTrustworthy } from '../../platform/config/values/jwt-issuers.js';
 import type { IssuerSettings } from '../../platform/config/values/jwt-issuers.js';
-import { decodeFileText, encodingFault } from '../../shared/io/file-text.js';
-import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { readMountedText } from '../../shared/io/mounted-files.js';
 import { requestJson } from '../../platform/process/request-json.js';
 import { readServiceAccount } from '../../platform/process/service-account.js';
 import { checkedKeySet } from './key-set.js';
@@ -35,12 +34,12 @@ async function readKeys(
 ): Promise<{ readonly metadata: ProviderMetadata; readonly keySet: unknown }> {
   const { url, keysFile, caFile, serviceAccountDir } = settings;
   if (keysFile !== undefined) {
-    return { metadata: { issuer: url }, keySet: JSON.parse(await readText(keysFile)) };
+    return { metadata: { issuer: url }, keySet: JSON.parse(await readMountedText(keysFile)) };
   }
   const base = baseOf(url);
   const request = {
     signal,
-    ca: caFile === undefined ? undefined : await readText(caFile),
+    ca: caFile === undefined ? undefined : await readMountedText(caFile),
     ...(serviceAccountDir !== undefined && (await readServiceAccount(serviceAccountDir))),
   };
   const { data: metadata } = discoverySchema.safeParse(
@@ -65,12 +64,4 @@ async function readKeys(
 /** Providers and their users differ in whether an issuer's URL ends with a slash. */
 export function baseOf(issuerUrl: string): string {
   return issuerUrl.replace(/\/$/, '');
-}
-
-async function readText(file: string): Promise<string> {
-  const text = decodeFileText(await readMountedFile(file));
-  if (text === null) {
-    throw new Error(`${file} ${encodingFault}`);
-  }
-  return text;
 }

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls';
-import { readMountedFile } from '../../shared/io/mounted-files.js';
+import { readMountedText } from '../../shared/io/mounted-files.js';
 import { asError } from '../../shared/lib/as-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 
@@ -41,7 +41,7 @@ export async function loadTlsFiles(given: string): Promise<DriverTls> {
 
 async function readTlsFile(name: string, path: string): Promise<string> {
   try {
-    return (await readMountedFile(path)).toString();
+    return await readMountedText(path);
   } catch (cause) {
     const fault = `its parameter ${name} names ${path}, which cannot be read (${asError(cause).message})`;
     throw new StorageError('DISCONNECTED', `the Postgres server cannot be reached with this URL: ${fault}`, { cause });

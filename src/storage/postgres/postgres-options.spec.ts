@@ -1,6 +1,9 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 import pg from 'pg';
+import { temporaryFolder } from '../../../test/support/temporary-folder.js';
 import { loadTlsFiles } from './load-tls-files.js';
 import { postgresPlainOptions } from './postgres-options.js';
 
@@ -36,6 +39,15 @@ it('a certificate that is being replaced is waited for', async () => {
     isOutage: true,
     message: expect.stringContaining('missing.pem'),
   });
+});
+
+it('a TLS file is decoded as other PEM files are', async () => {
+  const file = join(temporaryFolder(), 'ca.crt');
+  const url = `postgres://db/app?sslrootcert=${encodeURIComponent(file)}`;
+  writeFileSync(file, '\ufeffPEM', 'utf16le');
+  expect((await loadTlsFiles(url)).ssl).toEqual({ ca: 'PEM' });
+  writeFileSync(file, 'PEM', 'utf16le');
+  await expect(loadTlsFiles(url)).rejects.toThrow(/ca\.crt.*save it as UTF-8/);
 });
 
 /** The TLS settings that the driver derives, without connecting. */

@@ -161,6 +161,14 @@ describe('requests to servers outside the cluster', () => {
     expect((await Promise.allSettled(requests)).map((outcome) => outcome.status)).toEqual([status, status]);
   });
 
+  it('to the trace collector take a CA in UTF-16, and name the variable of a file that is no text', async () => {
+    const env = { OTEL_EXPORTER_OTLP_CERTIFICATE: join(folder, 'wide.crt') };
+    writeFileSync(env.OTEL_EXPORTER_OTLP_CERTIFICATE, `\ufeff${String(read('root.crt'))}`, 'utf16le');
+    await once(get(url, { agent: exportAgent(new URL(url), env) }), 'response');
+    writeFileSync(env.OTEL_EXPORTER_OTLP_CERTIFICATE, String(read('root.crt')), 'utf16le');
+    expect(() => exportAgent(new URL(url), env)).toThrow(/OTEL_EXPORTER_OTLP_CERTIFICATE.*save it as UTF-8/);
+  });
+
   it("use the global agent, which has Node's proxy settings, except for the API server", async () => {
     const connections = jest.spyOn(globalAgent, 'createConnection');
     writeFileSync(join(folder, 'ca.crt'), read('root.crt'));

@@ -3,6 +3,7 @@ import { Agent as HttpAgent } from 'node:http';
 import type { ClientRequest } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { SettingsError } from '../../../platform/config/values/messages.js';
+import { decodeFileText, encodingFault } from '../../../shared/io/file-text.js';
 import { socketLookup } from '../../../shared/io/name-resolver.js';
 import { proxyOptions } from '../../../shared/io/proxy-options.js';
 import { otlpVariable } from '../trace-export.js';
@@ -50,14 +51,19 @@ export function exportAgent({ protocol }: URL, env: NodeJS.ProcessEnv): HttpAgen
   return agent;
 }
 
-function fileOf(env: NodeJS.ProcessEnv, ending: string): Buffer | undefined {
+function fileOf(env: NodeJS.ProcessEnv, ending: string): string | undefined {
   const variable = otlpVariable(env, ending);
+  let text;
   try {
-    return variable && readFileSync(variable.text);
+    text = variable && decodeFileText(readFileSync(variable.text));
   } catch {
     // The text may be the key itself.
     throw new SettingsError(`${variable?.name ?? ending} names no readable file; check its path and permissions`);
   }
+  if (text === null) {
+    throw new SettingsError(`the file of ${variable?.name ?? ending} ${encodingFault}`);
+  }
+  return text;
 }
 
 function timeoutMsOf(env: NodeJS.ProcessEnv): number {
