@@ -163,9 +163,9 @@ describe('requests to servers outside the cluster', () => {
 
   it('to the trace collector take a CA in UTF-16, and name the variable of a file that is no text', async () => {
     const env = { OTEL_EXPORTER_OTLP_CERTIFICATE: join(folder, 'wide.crt') };
-    writeFileSync(env.OTEL_EXPORTER_OTLP_CERTIFICATE, `\ufeff${String(read('root.crt'))}`, 'utf16le');
+    writeFileSync(env.OTEL_EXPORTER_OTLP_CERTIFICATE, `\ufeff${read('root.crt')}`, 'utf16le');
     await once(get(url, { agent: exportAgent(new URL(url), env) }), 'response');
-    writeFileSync(env.OTEL_EXPORTER_OTLP_CERTIFICATE, String(read('root.crt')), 'utf16le');
+    writeFileSync(env.OTEL_EXPORTER_OTLP_CERTIFICATE, read('root.crt'), 'utf16le');
     expect(() => exportAgent(new URL(url), env)).toThrow(/OTEL_EXPORTER_OTLP_CERTIFICATE.*save it as UTF-8/);
   });
 

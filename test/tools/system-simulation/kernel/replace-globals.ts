@@ -66,7 +66,7 @@ function replaceLookups(kernel: () => Kernel): void {
   Object.assign(files, {
     readFile: (...[path, options]: Parameters<typeof readFile>) =>
       typeof path === 'string' && path.startsWith(simulatedFolder)
-        ? Promise.resolve(kernel().files.get(path) ?? '')
+        ? Promise.resolve(Buffer.from(kernel().files.get(path) ?? ''))
         : readFile(path, options),
   });
   Object.assign(dns, {
