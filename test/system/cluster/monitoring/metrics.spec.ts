@@ -62,8 +62,8 @@ it('the metrics of three nodes tell what happened', async () => {
     expect(metrics.get('raftdb_cluster_members{role="voter"}')).toBe(3);
     expect(metrics.get('raftdb_store_revision')).toBe(writes);
     expect(metrics.get('raftdb_store_keys')).toBe(writes);
-    // The founding entry is stored together with the name of the cluster.
-    expect(view.commitIndex - (metrics.get('raftdb_log_write_entries_sum') ?? 0)).toBeLessThanOrEqual(1);
+    // The founding entry and the level are stored together with the name of the cluster.
+    expect(view.commitIndex - (metrics.get('raftdb_log_write_entries_sum') ?? 0)).toBeLessThanOrEqual(2);
     expect(metrics.get('raftdb_log_write_duration_seconds_count')).toBeGreaterThan(0);
     expect(metrics.get('raftdb_storage_away')).toBe(0);
     expect(metrics.get('raftdb_storage_used_bytes')).toBeGreaterThan(10_000);
