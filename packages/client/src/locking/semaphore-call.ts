@@ -5,7 +5,7 @@ import type { Cancel } from '../runtime.js';
 import type { Candidate } from './acquire.js';
 import { runWithLock } from './lock.js';
 import type { HeldLock, LockWork } from './lock.js';
-import { readTickets, TicketQueue } from './ticket-queue.js';
+import { readTickets, ticketOf, TicketQueue } from './ticket-queue.js';
 
 /** A caller that loses so many tickets without once reading the queue is in no outage: something refuses its reads and renewals. */
 const blindTicketsMax = 3;
@@ -82,7 +82,7 @@ export class SemaphoreCall {
       const isUncontended = await this.isUncontended(held);
       releaseSlot();
       if (!isUncontended) {
-        await this.untilTurn(id, held);
+        await this.untilTurn(ticketOf(id, held.fence), held);
       }
       held.signal.throwIfAborted();
       this.hasStarted = true;
@@ -99,7 +99,7 @@ export class SemaphoreCall {
     return count <= this.caller.limit;
   }
 
-  private async untilTurn(id: string, held: HeldLock): Promise<void> {
+  private async untilTurn(ticket: string, held: HeldLock): Promise<void> {
     const { client, folder } = this;
     const { scope, limit } = this.caller;
     const { signal } = held;
@@ -111,13 +111,13 @@ export class SemaphoreCall {
     const waiter = { limit, onRead, waitsAfter: retries.allows.bind(retries) };
     const waitInQueue = (): Promise<boolean> =>
       scope.child(signal).run(async (waiting) => {
-        const turn = TicketQueue.open(client, folder).turnOf(id, waiter, waiting);
+        const turn = TicketQueue.open(client, folder).turnOf(ticket, waiter, waiting);
         return (await waiting.settlesWithin(turn, this.leftMs)) && turn.then(() => true);
       });
     this.blindTicketCount += 1;
     const hasTurn = this.leftMs > 0 && (await waitInQueue());
     // The copy may lag, so only a consistent read can refuse a caller.
-    if (!hasTurn && !(await readTickets(client, folder, signal)).slice(0, limit).includes(id)) {
+    if (!hasTurn && !(await readTickets(client, folder, signal)).slice(0, limit).includes(ticket)) {
       throw this.lockedError();
     }
   }

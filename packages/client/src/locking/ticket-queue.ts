@@ -30,7 +30,7 @@ interface Waiting extends Waiter {
  * still exists, so one that lags can delay a waiter, but never start it early.
  */
 export class TicketQueue {
-  /** By the id of their ticket. */
+  /** By their {@link ticketOf}. */
   private readonly waiters = new Map<string, Waiting>();
   private readonly scope: Scope;
   private tickets: readonly string[] = [];
@@ -135,7 +135,7 @@ export class TicketQueue {
   }
 }
 
-/** The ids of the tickets that exist now, oldest first. */
+/** The tickets that exist now, oldest first. */
 export async function readTickets({ store }: ClientParts, folder: string, signal: AbortSignal): Promise<string[]> {
   const items: Item[] = [];
   for await (const item of store.list(folder, { level: 'consistent', keysOnly: true, signal })) {
@@ -148,5 +148,13 @@ export async function readTickets({ store }: ClientParts, folder: string, signal
 function ticketsOf(items: readonly Item[], folder: string): string[] {
   return items
     .toSorted((one, other) => one.createRevision - other.createRevision)
-    .flatMap(({ key }) => /^([^/]+)\/[0-9a-f]+$/.exec(key.slice(folder.length))?.[1] ?? []);
+    .flatMap(({ key, createRevision }) => {
+      const id = /^([^/]+)\/[0-9a-f]+$/.exec(key.slice(folder.length))?.[1];
+      return id === undefined ? [] : ticketOf(id, createRevision);
+    });
+}
+
+/** Names one grant. A copy that lags can still have an earlier grant of the same id, whose response was lost. */
+export function ticketOf(id: string, fence: number): string {
+  return `${id}/${fence}`;
 }

@@ -128,6 +128,25 @@ it('gives no place to a key that is no ticket', async () => {
   }
 });
 
+it('does not take an earlier grant of its own ticket for its turn', async () => {
+  let earlier = '';
+  const client = connect(
+    optionsThrough(server, async ({ method, path }, send) => {
+      if (method === 'POST' && path.startsWith('/lock/') && earlier === '') {
+        earlier = `${path.slice('/lock/'.length).replace(/\?.*/, '')}/0a`;
+        await store.put(earlier, null);
+      }
+      return send();
+    }),
+  );
+  const waiter = await enter('a', {}, client);
+  await pause(500);
+  expect(started).toEqual([]);
+  await store.delete(earlier);
+  await waiter.held;
+  expect(await waiter.release()).toBe('a');
+});
+
 it('asks for few tickets at a time in a burst, and fails all of it within two timeouts in an outage', async () => {
   const asking = { now: 0, max: 0 };
   const counting = optionsThrough(server, async ({ method, path }, send) => {
