@@ -13,7 +13,7 @@ esac
 fence=$(echo "$response" | sed 's/.*"fence":\([0-9]*\).*/\1/')
 trap 'curl -sS -o /dev/null -X DELETE "$store/lock/locks/nightly?fence=$fence"' EXIT
 
-last=$(curl -sS "$store/key/nightly?raw=true&level=consistent") || exit 1
+last=$(curl -sS "$store/key/nightly?raw=true") || exit 1
 case $last in
   "$day") exit 0 ;; # It has run today.
   ????-??-?? | *'"code":"KEY_NOT_FOUND"'*) ;;

@@ -124,7 +124,11 @@ export function collect(value: string, before: readonly string[] = []): readonly
 }
 
 export function levelOption(): Option {
-  return new Option('--level <level>', 'read consistency').choices(['stale', 'default', 'consistent']);
+  return new Option('--level <level>', 'read consistency; consistent unless given').choices([
+    'stale',
+    'default',
+    'consistent',
+  ]);
 }
 
 /** In other commands `--prefix` takes no value. `--prefix --dry-run` must not write to a folder of that name. */

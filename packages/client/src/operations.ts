@@ -45,7 +45,7 @@ export function getOperation({ key, options, format }: Read, form: 'value' | 'it
     return undefined;
   }
   return {
-    level: options.level ?? 'default',
+    level: options.level ?? 'consistent',
     toJson: () => `{"op":"get","key":${JSON.stringify(key)}}`,
     bodyOf: form === 'item' ? itemOf : valueOf,
   };

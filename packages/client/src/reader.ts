@@ -29,8 +29,8 @@ import { Writer } from './writer.js';
 /** How fresh a read is. */
 export interface ReadOptions extends CallOptions {
   /**
-   * By default, a read returns the leader's state, which can lag for a moment after an election. `consistent` is
-   * linearizable. `stale` returns the state of the node that responds.
+   * Without a level, a read is `consistent`: it sees every earlier write. `default` returns the leader's state, which
+   * can lag for a moment after an election. `stale` returns the state of the node that responds.
    */
   readonly level?: 'stale' | 'default' | 'consistent' | undefined;
   /** Waits until the node has this revision. */

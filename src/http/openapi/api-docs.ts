@@ -102,8 +102,8 @@ export function ApiReadLevel(): MethodDecorator {
   return applyDecorators(
     ApiOption(
       'level',
-      "Read consistency, case-insensitive. `stale`: this node's local state. `default`: the leader's state, without a quorum check. `consistent`: linearizable.",
-      { type: 'string', enum: ['stale', 'default', 'consistent'], default: 'default' },
+      "Read consistency, case-insensitive. `consistent`: linearizable. `default`: the leader's state, without a quorum check. `stale`: this node's local state.",
+      { type: 'string', enum: ['stale', 'default', 'consistent'], default: 'consistent' },
     ),
     ApiOption(
       'min-revision',

@@ -36,7 +36,7 @@ export class BackupController {
   @ApiBackup()
   @Get('backup')
   backup(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const freshness = freshnessOf(request.query, 'consistent');
+    const freshness = freshnessOf(request.query);
     return this.routing.serveRead(request, freshness, async () => {
       const { revision, clusterId, body } = await this.backups.backup(request, {
         freshness,

@@ -103,15 +103,15 @@ function checked(text: string, check: KeyCheck): string {
 }
 
 /** What `level`, `min-revision` and `revision` ask for. @throws Problem INVALID_LEVEL, INVALID_PARAMETER. */
-export function freshnessOf(query: QueryParameters, defaultLevel: ReadLevel = 'default'): Freshness {
+export function freshnessOf(query: QueryParameters): Freshness {
   return {
-    consistency: levelOf(query, defaultLevel),
+    consistency: levelOf(query),
     minRevision: Math.max(query.revision('min-revision') ?? 0, query.revision('revision') ?? 0),
   };
 }
 
-function levelOf(query: QueryParameters, defaultLevel: ReadLevel): ReadLevel {
-  const level = (query.text('level') ?? defaultLevel).trim().toLowerCase();
+function levelOf(query: QueryParameters): ReadLevel {
+  const level = (query.text('level') ?? 'consistent').trim().toLowerCase();
   switch (level) {
     case 'stale':
     case 'default':

@@ -33,7 +33,7 @@ afterEach(() => {
 
 describe('levels', () => {
   test.each([
-    ['', 'default'],
+    ['', 'consistent'],
     ['?level=default', 'default'],
     ['?level=CONSISTENT', 'consistent'],
     ['?level=%20Stale+', 'stale'],

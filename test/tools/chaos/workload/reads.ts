@@ -8,7 +8,12 @@ export type Level = 'stale' | 'default' | 'consistent';
 /** Reads one key and records what was seen. @returns The key's revision; null where there is none or no answer. */
 export async function readKey(client: Client, key: string, level: Level): Promise<number | null> {
   const start = performance.now();
-  const reply = await client.ask({ kind: 'read', method: 'GET', path: `/key/${key}`, query: `level=${level}` });
+  const reply = await client.ask({
+    kind: 'read',
+    method: 'GET',
+    path: `/key/${key}`,
+    query: level === 'consistent' ? '' : `level=${level}`,
+  });
   const isAnswered = reply.meaning === 'done' || reply.meaning === 'missing';
   const revision = reply.meaning === 'done' ? tagOf(reply) : null;
   const value = reply.meaning === 'done' ? valueIn(reply.body, key) : null;
