@@ -158,8 +158,8 @@ resources:
   requests:
     # CPU request per node.
     cpu: 250m
-    # Memory request per node. Set it to the limit in production: a node that uses more can be evicted.
-    memory: 512Mi
+    # Memory request per node. Empty: the limit. A node that uses more than it requests can be evicted.
+    memory: ''
   limits:
     # Memory limit per node. The store quota follows from it.
     memory: 1Gi
@@ -353,8 +353,8 @@ metrics:
     labels:
       grafana_dashboard: '1'
 
-# Keeps nodes on separate machines: `soft` (preferred), `hard` (required) or `none`.
-podAntiAffinity: soft
+# Keeps nodes apart: `spread` (evenly over the machines), `hard` (never two on one), `soft` (a preference) or `none`.
+podAntiAffinity: spread
 
 # Additional `nodeAffinity`, `podAffinity` or `podAntiAffinity`. The jobs get only the first.
 affinity: {}

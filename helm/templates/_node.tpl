@@ -89,8 +89,13 @@ spec:
           # Services take the pod off their lists before its ports close.
           sleep:
             seconds: {{ .Values.termination.preStopSeconds }}
+      {{- /* Without a request, Kubernetes takes the limit. */}}
+      {{- $resources := deepCopy .Values.resources }}
+      {{- if and $resources.requests (not $resources.requests.memory) }}
+      {{- $_ := unset $resources.requests "memory" }}
+      {{- end }}
       resources:
-        {{- toYaml .Values.resources | nindent 8 }}
+        {{- toYaml $resources | nindent 8 }}
       {{- /* Earlier versions drop the field, which GitOps tools would report as drift. */}}
       {{- if semverCompare ">=1.33.0-0" .Capabilities.KubeVersion.Version }}
       # A node derives its quota and buffers from the memory limit at startup.

@@ -37,17 +37,25 @@
 {{- toJson $affinity }}
 {{- end }}
 
-{{/* The topology spread constraints as JSON. One for zones in the values replaces the chart's, because Kubernetes refuses duplicates. */}}
+{{/* The topology spread constraints as JSON. One for zones or machines in the values replaces the chart's, because Kubernetes refuses duplicates. */}}
 {{- define "raftdb.spreadConstraints" -}}
 {{- $nodes := dict "matchLabels" (include "raftdb.selectorLabels" . | fromYaml) }}
 {{- $zones := dict "maxSkew" 1 "topologyKey" "topology.kubernetes.io/zone" "whenUnsatisfiable" "ScheduleAnyway" "labelSelector" $nodes }}
+{{- /* A machine with a taint, such as the control plane, would count as one that is always empty. */}}
+{{- $machines := dict "maxSkew" 1 "topologyKey" "kubernetes.io/hostname" "whenUnsatisfiable" "DoNotSchedule" "nodeTaintsPolicy" "Honor" "labelSelector" $nodes }}
+{{- $addsMachines := eq .Values.podAntiAffinity "spread" }}
 {{- $addsZones := .Values.spreadOverZones }}
 {{- $constraints := list }}
 {{- range .Values.topologySpreadConstraints }}
 {{- $constraints = append $constraints (set (deepCopy .) "labelSelector" (default $nodes .labelSelector)) }}
 {{- if eq (toString .topologyKey) $zones.topologyKey }}
 {{- $addsZones = false }}
+{{- else if eq (toString .topologyKey) $machines.topologyKey }}
+{{- $addsMachines = false }}
 {{- end }}
+{{- end }}
+{{- if $addsMachines }}
+{{- $constraints = prepend $constraints $machines }}
 {{- end }}
 {{- if $addsZones }}
 {{- $constraints = prepend $constraints $zones }}

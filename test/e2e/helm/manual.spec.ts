@@ -43,7 +43,7 @@ describeWithHelm('the manual for Kubernetes', () => {
   it('installs secured nodes that stay apart and are not evicted for their memory', () => {
     const { affinity, containers } = one(renderWith(), 'StatefulSet').spec.template.spec;
     expect(affinity).toHaveProperty('podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution');
-    expect(containers[0]).toMatchObject({ resources: { requests: { memory: '1Gi' }, limits: { memory: '1Gi' } } });
+    expect(containers[0]).toHaveProperty('resources', { requests: { cpu: '250m' }, limits: { memory: '1Gi' } });
     expect(one(renderWith(), 'Job', 'raftdb-access')).toBeDefined();
   });
 

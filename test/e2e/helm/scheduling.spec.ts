@@ -21,7 +21,8 @@ describeWithHelm('the affinity of the nodes', () => {
   const weighted = (weight: number, podAffinityTerm: object): object => ({ weight, podAffinityTerm });
 
   it.each([
-    [{}, { podAntiAffinity: { [preferred]: [weighted(100, apart)] } }],
+    [{}, undefined],
+    [{ podAntiAffinity: 'soft' }, { podAntiAffinity: { [preferred]: [weighted(100, apart)] } }],
     [{ podAntiAffinity: 'hard' }, { podAntiAffinity: { [required]: [apart] } }],
     [{ podAntiAffinity: 'none' }, undefined],
   ])('keeps them apart as %j asks', (file, affinity) => {
@@ -47,7 +48,7 @@ describeWithHelm('the affinity of the nodes', () => {
 describeWithHelm('a spread constraint in the values', () => {
   const zones = { maxSkew: 1, topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'ScheduleAnyway' };
   const constraintsWith = (own: object): unknown =>
-    podOf({ topologySpreadConstraints: [own] }).topologySpreadConstraints;
+    podOf({ podAntiAffinity: 'none', topologySpreadConstraints: [own] }).topologySpreadConstraints;
 
   it.each(['ScheduleAnyway', 'DoNotSchedule'])("replaces the chart's if it is for zones (%s)", (whenUnsatisfiable) => {
     const own = { ...zones, maxSkew: 2, whenUnsatisfiable };
@@ -57,5 +58,27 @@ describeWithHelm('a spread constraint in the values', () => {
   it("follows the chart's otherwise, and keeps its own selector", () => {
     const racks = { ...zones, topologyKey: 'example.com/rack', labelSelector: { matchLabels: { tier: 'data' } } };
     expect(constraintsWith(racks)).toEqual([{ ...zones, labelSelector: nodes }, racks]);
+  });
+});
+
+describeWithHelm('by default', () => {
+  const machines = { topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'DoNotSchedule', labelSelector: nodes };
+
+  it('two nodes share a machine only if no other that they tolerate has none', () => {
+    expect(podOf({}).topologySpreadConstraints).toContainEqual({ ...machines, maxSkew: 1, nodeTaintsPolicy: 'Honor' });
+  });
+
+  it("a constraint for machines in the values replaces the chart's", () => {
+    const own = { ...machines, maxSkew: 2 };
+    expect(podOf({ spreadOverZones: false, topologySpreadConstraints: [own] }).topologySpreadConstraints).toEqual([
+      own,
+    ]);
+  });
+
+  it('a node requests its memory limit, as Kubernetes does without a request', () => {
+    expect(podOf({ resources: { limits: { memory: '2Gi' } } }).containers[0]).toHaveProperty('resources', {
+      requests: { cpu: '250m' },
+      limits: { memory: '2Gi' },
+    });
   });
 });

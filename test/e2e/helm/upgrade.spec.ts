@@ -45,12 +45,14 @@ describeWithHelm('a release of chart 0.8.0 that is upgraded', () => {
     expect(spec.template.spec.containers[0].args.at(-1)).toBe('/var/lib/raftdb/data');
   });
 
-  it('renders the same with --reuse-values, which knows no newer value', () => {
+  it('renders the same with --reuse-values, which knows no newer value and keeps two former defaults', () => {
     const golden = readFileSync(new URL('golden/0.8.0-values.yaml', import.meta.url), 'utf8');
-    // The comment keeps the copy different while the chart has no newer value.
-    const reusing = chartWith('reused', 'values.yaml', () => `# Chart 0.8.0\n${golden}`);
+    const reusing = chartWith('reused', 'values.yaml', () => golden);
+    const former = chartWith('former', 'values.yaml', (text) =>
+      text.replace('podAntiAffinity: spread', 'podAntiAffinity: soft').replace("memory: ''", 'memory: 512Mi'),
+    );
     for (const variant of variants) {
-      expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
+      expect(render({ variant, folder: reusing })).toEqual(render({ variant, folder: former }));
     }
   });
 
