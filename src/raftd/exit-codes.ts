@@ -1,5 +1,6 @@
 import { CorruptStateError, FoundingRefusedError, RescueRefusedError } from '../consensus/callers/consensus.errors.js';
 import { MalformedBytesError } from '../shared/lib/bytes.js';
+import { WrongClockError } from '../shared/rules/revision-bump.js';
 import { ListenError } from './process/listen-error.js';
 import { JoinRefusedError } from '../cluster/joining/joiner.js';
 import { StorageError } from '../storage/errors/storage.errors.js';
@@ -10,7 +11,7 @@ import type { StorageErrorCode } from '../storage/errors/storage.errors.js';
 export const exitCodes = {
   /** Any error that no other code covers, such as a broken invariant. */
   failure: 1,
-  /** The settings or the certificates are refused, or the key of the data is missing. */
+  /** The settings, the certificates or the clock are refused, or the key of the data is missing. */
   settingsRefused: 2,
   /** The data directory or the Postgres server cannot be used: missing, not writable, or in use by another process. */
   dataUnusable: 3,
@@ -18,7 +19,7 @@ export const exitCodes = {
   portInUse: 4,
   /** The data or the backup are damaged, belong to another node, or come from a newer version. Nothing was changed. */
   dataRefused: 5,
-  /** The cluster refuses this node, or an empty node would bootstrap a second cluster. */
+  /** The cluster refuses this node, or it would begin or serve a second cluster. */
   refused: 6,
   /** The disk failed, or the Postgres server during a start. Only the next start finds out whether the last write is stored. */
   storageFailed: 7,
@@ -43,7 +44,7 @@ function codeOf(error: unknown): number {
   if (error instanceof RescueRefusedError) {
     return exitCodes.dataUnusable;
   }
-  if (error instanceof CertificateError) {
+  if (error instanceof CertificateError || error instanceof WrongClockError) {
     return exitCodes.settingsRefused;
   }
   return error instanceof ListenError ? exitCodes.portInUse : exitCodes.failure;

@@ -1,5 +1,6 @@
 import { RaftLog } from '../raft/index.js';
 import type { DurableState } from '../raft/index.js';
+import { lowestBase } from '../shared/rules/revision-bump.js';
 import { encodeCommand, authLevel } from '../state-machine/index.js';
 import type { KeyValueStore } from '../state-machine/index.js';
 
@@ -17,7 +18,8 @@ export function recoveryCommands(store: KeyValueStore, durable: DurableState, re
   const timeMs = replay(store, log, durable.snapshot?.lastIncludedTimeMs ?? 0);
   // The new configuration comes first.
   const links = countChainedGrants(store, { firstIndex: log.lastIndex + 2, timeMs });
-  return [...Array.from({ length: links }, () => levelCommand(0)), levelCommand(revisionBump)];
+  const toBase = Math.max(0, lowestBase(revisionBump, Date.now()) - store.revision());
+  return [...Array.from({ length: links }, () => levelCommand(0)), levelCommand(toBase + revisionBump)];
 }
 
 /** Applies the commands after the snapshot. @returns The time of the log at its end. */

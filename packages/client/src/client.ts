@@ -188,7 +188,7 @@ export interface BackupOptions extends CallOptions, Pick<ReadOptions, 'level'> {
 }
 
 export interface RestoreOptions extends RetryOptions {
-  /** How far the revision rises above that of the store and of the backup. Default: 1,000,000,000. */
+  /** How far the revision rises at least, above that of the store and of the backup. Default: 1,000,000,000. */
   readonly bumpRevision?: number | undefined;
 }
 

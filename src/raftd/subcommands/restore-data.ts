@@ -19,6 +19,7 @@ import { MonotonicClock } from '../../consensus/loop/monotonic-clock.js';
 import { SliceScheduler } from '../../consensus/loop/slice-scheduler.js';
 import { writeSnapshot } from '../../consensus/snapshots/write-snapshot.js';
 import { runOffline, withStores } from './offline.js';
+import { lowestBase } from '../../shared/rules/revision-bump.js';
 import { sizeText } from '../../shared/lib/size-text.js';
 import type { StoredLog } from '../../consensus/ports/log-store.port.js';
 import { encodeCommand, handleResult, KeyValueStore, levelMax } from '../../state-machine/index.js';
@@ -67,7 +68,7 @@ async function readBackup(
 ): Promise<{ store: KeyValueStore; steps: RestoreSteps }> {
   const { size } = await stat(file).catch(unreadable);
   const store = new KeyValueStore();
-  const steps = new RestoreSteps('restore', { bump, storeRevision: 0 });
+  const steps = new RestoreSteps('restore', { bump, storeRevision: 0, base: lowestBase(bump, Date.now()) });
   const progress = startProgress(size);
   let index = 0;
   const apply = <C extends Command>(command: C, handlers: ResultHandlers<ResultKindOf<C>, void>): void => {

@@ -27,11 +27,11 @@ export class RestoreSteps {
 
   /**
    * @param id - Names the restore.
-   * @param revisions - The revision goes up by `bump`, above the backup's and the store's.
+   * @param revisions - The revision goes up by `bump`, above the backup's, the store's and `base`.
    */
   constructor(
     private readonly id: string,
-    private readonly revisions: { readonly bump: number; readonly storeRevision: number },
+    private readonly revisions: { readonly bump: number; readonly storeRevision: number; readonly base: number },
   ) {}
 
   /** Keys to restore so far. */
@@ -100,8 +100,9 @@ export class RestoreSteps {
 
   private *begin(): Generator<StagingStep, void> {
     if (!this.begun) {
-      const backupRevision = this.reader.header?.revision ?? 0;
-      const { bump, storeRevision } = this.revisions;
+      const { bump, storeRevision, base } = this.revisions;
+      // A higher bump would add the clock to a revision that a lagging node does not know.
+      const backupRevision = Math.max(this.reader.header?.revision ?? 0, base);
       if (Math.max(backupRevision, storeRevision) + bump > restoredRevisionMax) {
         throw new MalformedBytesError(
           'the backup cannot be used: its revision is too high for a store, with this bump',

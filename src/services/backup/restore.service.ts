@@ -10,6 +10,7 @@ import { withinTime } from '../../consensus/callers/within-time.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { MalformedBytesError } from '../../shared/lib/bytes.js';
 import { counted } from '../../shared/lib/counted.js';
+import { lowestBase, WrongClockError } from '../../shared/rules/revision-bump.js';
 import { sizeText } from '../../shared/lib/size-text.js';
 import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
 import { AuditLog } from '../auth/audit-log.js';
@@ -101,7 +102,8 @@ export class RestoreService {
     // An invalid idempotency key is refused before the body is read.
     const idempotency = this.idempotency(options, id, placeholderDigest);
     const upload = { ...options, lookup: expiry === undefined ? null : idempotency };
-    const steps = new RestoreSteps(id, { bump: options.bump, storeRevision: this.raft.status().revision });
+    const { bump } = options;
+    const steps = new RestoreSteps(id, { bump, storeRevision: this.raft.status().revision, base: baseNow(bump) });
     this.isBusy = true;
     try {
       const did = { action: 'restore', on: {} };
@@ -290,6 +292,14 @@ async function nextWithin(pieces: AsyncIterator<unknown>, pauseMs: number): Prom
     throw new Problem('REQUEST_TIMEOUT', 'Timed out waiting for the rest of the body; nothing was changed.');
   }
   return next;
+}
+
+function baseNow(bump: number): number {
+  try {
+    return lowestBase(bump, Date.now());
+  } catch (error) {
+    throw error instanceof WrongClockError ? new Problem('CONFLICT', sentence(error.message)) : error;
+  }
 }
 
 function refuseMalformed(error: unknown): never {

@@ -54,7 +54,7 @@ export async function runDrill(site: Site): Promise<Observations> {
   await expectWorking(site, application, 2);
   await site.raftctl('put reports/saved before');
   await site.backUp();
-  // This uses up the default bump, so the fences would fall without the guide's --bump-revision.
+  // This uses up the default bump, so the fences would fall if the revision did not follow the clock.
   await site.restore();
   await expectWorking(site, application, 3);
 

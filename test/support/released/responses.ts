@@ -26,7 +26,7 @@ async function sendRequests({ url }: NodeProcess): Promise<Recording> {
   const recording: Recording = {};
   let backup: Buffer | undefined;
   for (const [index, [method, path, text, headers]] of requests.entries()) {
-    const body = path === '/restore' ? backup : text;
+    const body = path.startsWith('/restore') ? backup : text;
     const response = await fetch(url + path, {
       method,
       body,

@@ -89,7 +89,8 @@ export const requests: readonly Request[] = [
   ['DELETE', '/key/foo'],
   ['DELETE', '/key?prefix=a/'],
   ['DELETE', '/key'],
-  ['POST', '/restore'],
+  // With the default bump, later revisions would depend on the clock.
+  ['POST', '/restore?bump-revision=1000'],
   ['GET', '/key/foo'],
   ['POST', '/cluster/leader', '{}'],
   ['DELETE', '/cluster/members/none'],

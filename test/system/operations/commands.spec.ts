@@ -206,11 +206,7 @@ describeIf(hasProgram('age') && hasProgram('curl'))('the procedures for machines
     await machines.run(`sh deploy.sh ${hosts.join(' ')}`);
     const FILE = await machines.run('ls "$BACKUPS"/*.backup | tail -n 1');
     await machines.follow([...operation('recovery-machines', 'Restore offline'), at(steps, 1)], { FILE });
-    await machines.run(
-      at(steps, 2)
-        .script.replace(/--tokens\b/g, '--tokens-only')
-        .replace(/--bump-revision .*/, ''),
-    );
+    await machines.run(at(steps, 2).script.replace(/--tokens\b/g, '--tokens-only'));
     await machines.follow(steps.slice(-1));
     expect(await read('host-03', 'reports/alone')).toBe('served');
     expect((await view()).clusterId).not.toBe(clusterId);

@@ -81,7 +81,7 @@ export async function checkBackup(random: Random, source: KeyValueStore): Promis
   const file = random.chance(0.2)
     ? mutate(random, await backupFile(source.backup()))
     : await backupFile(alteredBackup(random, source.backup()));
-  const steps = new RestoreSteps('fuzz', { bump: revisionBump, storeRevision: 0 });
+  const steps = new RestoreSteps('fuzz', { bump: revisionBump, storeRevision: 0, base: 0 });
   const restore = unlessRefused(MalformedBytesError, () => [
     ...[...split(random, file)].flatMap((piece) => [...steps.add(piece)]),
     ...steps.end(),

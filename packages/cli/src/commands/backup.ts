@@ -47,7 +47,7 @@ function addRestoreCommand(program: Command): void {
     )
     .option('--tokens', 'also restore the tokens of an encrypted backup')
     .option('--tokens-only', 'restore the tokens, and leave the keys as they are')
-    .option('--bump-revision <number>', `raise the revision by this much (default: ${revisionBump})`, bumpOf)
+    .option('--bump-revision <number>', `raise the revision by at least this much (default: ${revisionBump})`, bumpOf)
     .option('--allow-open', 'restore the backup of a secured cluster into one that requires no token')
     .option('--dry-run', 'verify the backup and show what would be restored')
     .option('-y, --yes', 'do not ask for confirmation')

@@ -75,7 +75,7 @@ describe('restoring', () => {
 
   it('raises the revision by --bump-revision, but not out of range', async () => {
     const { revision } = await cli.client.put('app/state', 'later');
-    expect((await restoreFrom(file, { bumpRevision: 5e9 })).out).toContain(`at revision ${revision + 5e9}.`);
+    expect((await restoreFrom(file, { bumpRevision: 5e14 })).out).toContain(`at revision ${revision + 5e14}.`);
     for (let count = 0; count < 7; count += 1) {
       await restoreFrom(file, { bumpRevision: 1e15 });
     }

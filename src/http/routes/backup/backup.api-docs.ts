@@ -75,7 +75,7 @@ export function ApiRestore(): MethodDecorator {
     ApiOperation({
       summary: 'Restore a backup, replacing all keys',
       description:
-        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is `bump-revision` above that of the store and of the backup. Tokens stay as they are. A restore only has to begin before its expiry. It can then finish for as long as it never stalls for ten minutes and no other restore begins.',
+        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is at least `bump-revision` above that of the store and of the backup. Tokens stay as they are. A restore only has to begin before its expiry. It can then finish for as long as it never stalls for ten minutes and no other restore begins.',
     }),
     ApiConsumes('application/octet-stream'),
     ApiBody({
@@ -83,17 +83,22 @@ export function ApiRestore(): MethodDecorator {
       schema: schemaRef(backupSchema),
       description: 'A file from `GET /backup`, of any size.',
     }),
-    ApiOption('bump-revision', 'Must exceed what the revision has risen by since the backup, also in a lost cluster.', {
-      type: 'integer',
-      minimum: 1,
-      maximum: revisionBumpMax,
-      default: revisionBump,
-    }),
+    ApiOption(
+      'bump-revision',
+      'With the default or more, the revision also rises to 100 times the Unix time in milliseconds, so that it exceeds those of a lost cluster.',
+      {
+        type: 'integer',
+        minimum: 1,
+        maximum: revisionBumpMax,
+        default: revisionBump,
+      },
+    ),
     ApiIdempotency('A retry with the same key and backup is applied once.'),
     ApiJsonResponse('Restored.', restoredSchema),
     ApiProblems([
       ...waitingProblems,
       'INVALID_BACKUP',
+      'CONFLICT',
       'VALUE_TOO_LARGE',
       'CROSS_SITE',
       'REQUEST_TIMEOUT',

@@ -387,7 +387,7 @@ describe('expiries, renewals and recovery', () => {
     const read = () => node.request('GET', '/key/billing/state', undefined, token);
     await raftctlJson(...restore, '--dry-run');
     expectFields(await read(), { status: 401 });
-    expectFields(await raftctlJson(...restore, '--bump-revision', '5000000000'), { revision: revision + 5e9 });
+    expectFields(await raftctlJson(...restore, '--bump-revision', '500000000000000'), { revision: revision + 5e14 });
     expectFields(await read(), { 'billing/state': 'as saved' });
   });
 });

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest, test } from '@jest/globals';
 import { encodeText } from '../../../../src/shared/lib/bytes.js';
 import { backupPieces } from '../../../../src/backup-format/backup-file.js';
 import {
@@ -16,6 +16,12 @@ import { kept } from '../../../support/kept.js';
 
 const bump = 1_000_000_000;
 
+/** Sets the wall clock. @returns The revision that follows from it. */
+function setClock(nowMs = Date.UTC(2030, 0, 1)): number {
+  jest.spyOn(Date, 'now').mockReturnValue(nowMs);
+  return 100 * nowMs;
+}
+
 let http: HttpHarness;
 
 beforeEach(async () => {
@@ -23,6 +29,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
+  jest.restoreAllMocks();
   await http.close();
 });
 
@@ -128,13 +135,28 @@ describe('a restore', () => {
     await http.app.inject({ method: 'DELETE', url: '/key?prefix=a' });
     await put('k', 'changed');
     await put('extra', 1);
+    const revision = setClock();
     const { status, body } = await restore(saved);
-    expect([status, body]).toEqual([200, { revision: 10 + bump, keys: keys.length, leftOut: 0 }]);
+    expect([status, body]).toEqual([200, { revision, keys: keys.length, leftOut: 0 }]);
     expect(await list()).toEqual({
-      items: before.items.map((item) => ({ ...item, modRevision: 10 + bump })),
+      items: before.items.map((item) => ({ ...item, modRevision: revision })),
       next: null,
-      revision: 10 + bump,
+      revision,
     });
+  });
+
+  it('adds only its bump to a revision that is ahead of the clock', async () => {
+    const saved = await backup();
+    const revision = setClock();
+    await restore(saved);
+    expect((await restore(saved)).body).toMatchObject({ revision: revision + bump });
+  });
+
+  it('is refused under a clock that would use up the revisions', async () => {
+    const saved = await backup();
+    setClock(Date.UTC(2300, 0, 1));
+    expect(await restore(saved)).toMatchObject({ status: 409, body: { detail: expect.stringContaining('clock') } });
+    expect(http.store.revision()).toBe(0);
   });
 
   it('leaves out what goes by itself, and ends all leases', async () => {
@@ -236,8 +258,9 @@ describe('a restore that cannot go through', () => {
         await propose(data, options);
         throw new OutcomeUnknownError('lost');
       };
+      const revision = setClock();
       expect(await restore(saved)).toMatchObject({ status: 504, body: { code } });
-      expect([tries, http.store.revision()]).toEqual([2, 1 + bump]);
+      expect([tries, http.store.revision()]).toEqual([2, revision]);
     },
   );
 

@@ -57,7 +57,11 @@ const examples: Readonly<Record<string, readonly Preparation[]>> = {
     () => ({ url: '/watch?prefix=a', headers: ['Accept: application/x-ndjson'] }),
   ],
   'POST /restore': [
-    async (node) => ({ url: '/restore', body: (await node.send('GET', '/backup', bearer(node.root))).rawPayload }),
+    // With the default bump, the outcome would depend on the clock.
+    async (node) => ({
+      url: '/restore?bump-revision=1000',
+      body: (await node.send('GET', '/backup', bearer(node.root))).rawPayload,
+    }),
     () => ({ url: '/restore', body: Buffer.from('no backup'), status: 400 }),
     () => ({ url: '/restore', status: 400 }),
   ],

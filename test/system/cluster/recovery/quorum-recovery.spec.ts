@@ -81,6 +81,7 @@ describe('a cluster that lost its majority', () => {
   it('goes on from it, and the others join', async () => {
     const [first, second] = [cluster.node(one), cluster.node(two)];
     await Promise.all([first.stop('SIGTERM'), second.stop('SIGTERM')]);
+    const beforeMs = Date.now();
     expect(await keep(`${one}=${first.addresses.http}`, first.dataDir)).toEqual({
       code: 0,
       output: expect.stringMatching(/node01 is the only voter of cluster [0-9a-f]{32}\.2-[0-9a-f]{8}/),
@@ -89,9 +90,9 @@ describe('a cluster that lost its majority', () => {
     await first.ready();
     expect(await tryPut(first, 'alone', 'served')).toBe('acknowledged');
     // No revision that a client saw before the loss is given to another write.
-    expect(((await first.json('/cluster')).body as { revision: number }).revision).toBe(
-      1_000_000_000 + keys.length + 1,
-    );
+    const { revision } = await cluster.view(first);
+    expect(revision).toBeGreaterThan(100 * beforeMs);
+    expect(revision).toBeLessThan(100 * Date.now());
     expect((await first.json('/lease')).body).toMatchObject({ leases: [lease] });
     await rename(second.dataDir, `${second.dataDir}-before`);
     second.start('-join', first.addresses.http);

@@ -11,7 +11,8 @@ import type { Command } from '../../../../src/state-machine/index.js';
 import { defaultSettings } from '../../../support/http/http-harness.js';
 import { temporaryFolder } from '../../../support/temporary-folder.js';
 
-const bump = 1_000_000_000;
+/** Below the default, so that the clock adds nothing. */
+const bump = 1_000_000;
 const self = { id: 'node01', httpAddr: 'one.test:8091', raftAddr: 'one.test:8089' };
 
 let dataDir: string;
