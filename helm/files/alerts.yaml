@@ -83,6 +83,13 @@
   annotations:
     summary: The storage of {{ $labels.pod }} is not responding
     description: A write takes longer than an election timeout, or the storage is unavailable. Check the disk or the Postgres server.
+- alert: RaftdbAsyncStandby
+  expr: raftdb_storage_async_standby{SELECTOR} > 0
+  for: 1m
+  labels: { severity: warning }
+  annotations:
+    summary: The Postgres server of {{ $labels.pod }} has an asynchronous standby
+    description: Its promotion would lose writes, so the node will refuse its next start. Set synchronous_standby_names, or postgres-async-standby if it is never promoted.
 - alert: RaftdbLogWritesSlow
   expr: histogram_quantile(0.99, sum by (namespace, job, pod, le) (rate(raftdb_log_write_duration_seconds_bucket{SELECTOR}[5m]))) > 0.5
   for: HOLD

@@ -7,6 +7,7 @@ const names = [
   'id',
   'haddr',
   'raddr',
+  'bootstrapExpect',
   'tickMs',
   'electionTimeoutMs',
   'heartbeatIntervalMs',

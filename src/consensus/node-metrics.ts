@@ -56,6 +56,7 @@ export class NodeMetrics {
     const isShort = freeBytes !== null && freeBytes < this.settings.storageReserveBytes;
     metrics.storageFull.set(Number(status.isStorageFull || isShort));
     metrics.storageStalled.set(Number(status.isStorageStalled));
+    metrics.asyncStandby.set(Number(this.replica.hasAsyncStandby));
     metrics.storageAway.set(Number(status.failure !== null));
   }
 

@@ -245,6 +245,11 @@ export class RaftService {
     return this.replica.protection;
   }
 
+  /** See `LogStore.hasAsyncStandby`. */
+  get hasAsyncStandby(): boolean {
+    return this.replica.hasAsyncStandby;
+  }
+
   /** Asks the storage; sizes that it does not report within an election timeout are null. Never rejects. */
   storageSizes(): Promise<StorageSizes> {
     return this.storage.sizes();

@@ -16,6 +16,7 @@ import type { Exclusion } from './reports/raft-status.js';
 import { ReloadRequired } from './snapshots/snapshot-memory.js';
 import { entriesAfterRestore } from './start/bootstrap.js';
 import type { LoadedState } from './start/load-state.js';
+import { secondCluster } from './start/second-cluster.js';
 import { StateLoader } from './start/state-loader.js';
 
 /** The store revision up to which a process may have shown the data of a cluster. */
@@ -72,6 +73,11 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
     return this.log.protection;
   }
 
+  /** See `LogStore.hasAsyncStandby`. */
+  get hasAsyncStandby(): boolean {
+    return this.log.hasAsyncStandby();
+  }
+
   /** Why the storage is unavailable; null if it is not. */
   get outage(): Outage | null {
     return this.loader.outage;
@@ -111,7 +117,7 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
    *
    * @param commandsAfterRestore - Stored before restored data runs for the first time, so that no crash can skip them.
    * @returns False if the node is empty. `Enrollment` gives it a cluster then.
-   * @throws StorageError or CorruptStateError if the data cannot be used.
+   * @throws StorageError or CorruptStateError if the data cannot be used; FoundingRefusedError if they are of a second cluster.
    */
   async resume(commandsAfterRestore: readonly Uint8Array[]): Promise<boolean> {
     const loaded = await this.loader.loadAtStart();
@@ -125,6 +131,12 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
       this.lifecycle.enter('joining');
       this.identify(identity);
       return false;
+    }
+    if (this.log.rival !== null) {
+      if (this.settings.bootstrapExpect !== 1) {
+        throw secondCluster(nodeId, this.log.rival);
+      }
+      await this.log.setRival(null);
     }
     const entries = entriesAfterRestore(durable, commandsAfterRestore);
     if (entries.length > 0) {

@@ -22,6 +22,7 @@ class VolatileLogStore extends LogStore {
   convert = (): Promise<void> => this.purge(0);
   write = done;
   setClusterId = done;
+  setRival = done;
   compact = done;
   close = done;
 }

@@ -3,6 +3,7 @@ import { clockSkewMsMax } from '../../shared/protocol/clock-skew.js';
 import type { ClusterWarnings, StorageProtection, Warning } from '../../shared/protocol/cluster.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { nameResolver } from '../../shared/io/name-resolver.js';
+import { asyncStandbyWarning } from '../../shared/rules/async-standby.js';
 import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
 import { NodeTls } from '../../platform/tls/node-tls.js';
 import { MemberClient } from '../client/member-client.js';
@@ -40,6 +41,7 @@ export class WarningService {
       ['ISSUER_KEYS_MISSING', this.verifier.issuers.map((issuer) => issuer.warning)],
       ['CERTIFICATE_INVALID', [this.tls.http?.warning, this.tls.peers?.warning]],
       ['DNS_DEGRADED', dnsProblems === '' ? [] : [`${dnsProblems}. Check the names and the name servers`]],
+      ['ASYNC_STANDBY', this.raft.hasAsyncStandby ? [asyncStandbyWarning] : []],
       ['REMNANTS', this.raft.protection?.remnants ?? []],
     ];
     const member = this.raft.status().nodeId;

@@ -61,9 +61,17 @@ export abstract class LogStore {
   /** As of the latest {@link convert} or {@link purge}; null before. */
   protection: Protection | null = null;
 
+  /** The id that {@link setRival} has stored. Known after {@link open}. */
+  rival: string | null = null;
+
   /** Where the opened data are, as operators know it; null for a data directory. */
   place(): string | null {
     return null;
+  }
+
+  /** Whether the database has got an asynchronous standby that the operator has not accepted. */
+  hasAsyncStandby(): boolean {
+    return false;
   }
 
   /**
@@ -88,6 +96,9 @@ export abstract class LogStore {
    * of the same cluster is accepted. Durable when the promise resolves.
    */
   abstract setClusterId(clusterId: string, write?: LogWrite): Promise<void>;
+
+  /** Stores the id of another cluster that lists this node with other data, or forgets it. Durable when the promise resolves. */
+  abstract setRival(clusterId: string | null): Promise<void>;
 
   /** Removes entries up to and including `index`; some of them may stay. Durable at some later time. */
   abstract compact(index: LogIndex): Promise<void>;

@@ -121,6 +121,10 @@ export class Metrics {
     'storage_stalled',
     'Whether a write takes longer than an election timeout: 1 or 0.',
   );
+  readonly asyncStandby = this.gauge(
+    'storage_async_standby',
+    'Whether the Postgres server has an asynchronous standby that is not accepted: 1 or 0.',
+  );
   readonly storageAway = this.gauge('storage_away', 'Whether the storage failed or is unavailable: 1 or 0.');
 
   readonly revision = this.gauge('store_revision', 'Current revision on this node.');

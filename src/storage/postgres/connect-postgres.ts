@@ -1,6 +1,7 @@
 import type { ClientBase } from 'pg';
 import { DataSource } from 'typeorm';
 import type { DataSourceOptions } from 'typeorm';
+import { asyncStandbyFault } from '../../shared/rules/async-standby.js';
 import { bytes } from '../entities/bytes.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { migrate } from '../sql/migrate.js';
@@ -60,6 +61,9 @@ export async function connectPostgres(
     const weak = await durability.admit([log, snapshots]);
     if (weak.length > 0 && !isReconnect) {
       throw weakServer(weak, { isOutage: false });
+    }
+    if (durability.hasAsyncStandby && !isReconnect) {
+      throw new StorageError('UNUSABLE', asyncStandbyFault);
     }
     await configureSession(log, options.timeoutMs);
     await configureSession(snapshots, options.timeoutMs);

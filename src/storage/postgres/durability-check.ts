@@ -1,5 +1,8 @@
+import { asyncStandbyWarning } from '../../shared/rules/async-standby.js';
 import { StorageError } from '../errors/storage.errors.js';
 import type { PostgresSession } from './postgres-session.js';
+import { replicationColumns, standbysOf } from './standbys.js';
+import type { Replication, Standbys } from './standbys.js';
 
 /** Oldest major version of the server that is tested. */
 const oldestMajor = 13;
@@ -7,7 +10,7 @@ const oldestMajor = 13;
 /** A check fails after this time, so that a node that is cut off leaves the cluster before the server frees its locks. */
 const responseMsMax = 30_000;
 
-interface ServerState {
+interface ServerState extends Replication {
   readonly major: number;
   readonly isStandby: boolean;
   /** Those of `fsync` and `full_page_writes` that are off. */
@@ -16,6 +19,7 @@ interface ServerState {
   readonly unlogged: readonly string[];
   /** The `synchronous_commit` that a new session would get. */
   readonly commitLevel: string;
+  /** Whether `synchronous_standby_names` is set. */
   readonly hasStandbys: boolean;
   readonly retriesSync: boolean;
 }
@@ -28,6 +32,7 @@ const stateQuery = `SELECT
     WHERE nspname = $1 AND relname = ANY($2::name[]) AND relpersistence = 'u' ORDER BY 1) AS unlogged,
   (SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit') AS "commitLevel",
   trim(coalesce(current_setting('synchronous_standby_names', true), '')) <> '' AS "hasStandbys",
+  ${replicationColumns},
   current_setting('data_sync_retry', true) IS NOT DISTINCT FROM 'on' AS "retriesSync"`;
 
 interface Rules {
@@ -35,10 +40,13 @@ interface Rules {
   readonly timeoutMs: number;
   /** Whether a server that could lose commits is accepted, with a warning. */
   readonly acceptsWeak: boolean;
+  readonly acceptsAsyncStandby?: boolean;
 }
 
 /** Decides whether a server keeps the commits of one process. It warns once of each risk that it accepts. */
 export class DurabilityCheck {
+  /** As of the latest check. */
+  standbys: Standbys = 'none';
   private tableNames: readonly string[] = [];
   private hadStandbys = false;
   private warnings: readonly string[] = [];
@@ -47,6 +55,11 @@ export class DurabilityCheck {
     private readonly rules: Rules,
     private readonly warn: (message: string) => void,
   ) {}
+
+  /** Whether a start would be refused for the standbys. */
+  get hasAsyncStandby(): boolean {
+    return this.standbys === 'asynchronous' && this.rules.acceptsAsyncStandby !== true;
+  }
 
   /**
    * Checks the server of new sessions, and fixes the level of their commits, which would otherwise follow every reload of
@@ -85,6 +98,7 @@ export class DurabilityCheck {
     if (server.isStandby) {
       throw new StorageError('DISCONNECTED', 'the Postgres server is a standby, which takes no writes');
     }
+    this.standbys = standbysOf(server);
     const warnings = this.warningsOf(server, session);
     for (const warning of warnings.filter((each) => !this.warnings.includes(each))) {
       this.warn(warning);
@@ -109,8 +123,10 @@ export class DurabilityCheck {
         'the Postgres server repeats a failed sync (data_sync_retry=on), which loses commits on most systems',
       );
     }
-    // This is not refused, because a promoted standby has no standby of its own.
-    if (this.hadStandbys && !server.hasStandbys) {
+    if (isOwner && this.hasAsyncStandby) {
+      warnings.push(asyncStandbyWarning);
+    } else if (this.hadStandbys && !server.hasStandbys) {
+      // This is not refused, because a promoted standby has no standby of its own.
       warnings.push('the Postgres server no longer has synchronous_standby_names, so a failover could lose writes');
     }
     return warnings;

@@ -31,10 +31,26 @@ export class LossMark {
 
   /** @throws StorageError CORRUPT if the mark is set. */
   async requireUnset(): Promise<void> {
-    const [mark] = await this.query('SELECT name FROM log_migrations WHERE "timestamp" = $1', [markTimestamp]);
-    if (mark !== undefined) {
-      throw this.refusal(mark.name);
+    const mark = await this.read();
+    if (mark !== null) {
+      throw this.refusal(mark);
     }
+  }
+
+  /** When the loss was found, and where the log ends; null if the mark is not set. */
+  async read(): Promise<string | null> {
+    const [mark] = await this.query('SELECT name FROM log_migrations WHERE "timestamp" = $1', [markTimestamp]);
+    return mark?.name ?? null;
+  }
+
+  /** For a schema of which only the `StandbyMark` tells that writes may be missing. */
+  suspicion({ lastIndex, lastTerm }: LostWritesError['found']): StorageError {
+    return new StorageError(
+      'CORRUPT',
+      `Postgres may have lost acknowledged writes in the schema ${this.schema}: a standby was promoted, which was asynchronous when ` +
+        `this node last ran (the log ends at entry ${lastIndex} of term ${lastTerm}); return to the former primary or replace this ` +
+        'node, and if a majority is affected, run raftd recover: see "Lost writes" in docs/operations/postgres.md',
+    );
   }
 
   async clear(): Promise<void> {

@@ -16,6 +16,9 @@ import { freeLarge } from './large-buffers.js';
 import { loadLog, loadPosition, slicesOf, toBatch, toRow } from './load-log.js';
 import { positionAfter } from './log-position.js';
 import type { LogBase, LogPosition } from './log-position.js';
+import { reachOf } from './log-reach.js';
+import type { LogReach } from './log-reach.js';
+import { readMarks, writeMark } from './marks.js';
 import { baseChecksum, identityChecksum, requireRowChecksum } from './row-checksum.js';
 import type { RowCipher } from './row-cipher.js';
 import { RowUpkeep } from './row-upkeep.js';
@@ -35,6 +38,8 @@ const compactedBytesMax = 2 * 2 ** 20;
 export interface OpenedLog {
   readonly identity: StoredIdentity;
   readonly hardState: HardState | null;
+  /** See `LogStore.rival`. */
+  readonly rival: string | null;
 }
 
 /** What the tables say before this start is counted. */
@@ -98,14 +103,19 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
       if (found === null && (position.hardState !== null || position.lastIndex > 0)) {
         throw corrupt('the log has no node identity');
       }
+      if (found !== null) {
+        this.checkReach?.(reachOf(found, position));
+      }
       await approve({ instanceId: found?.instanceId ?? null, base: position.base });
       const identity = await this.countStart(found, nodeId);
       await this.session.recordStart(identity.bootNumber);
+      this.recordReach?.(reachOf(identity, position));
+      const { rival } = await readMarks(this.session);
       this.position = position;
       this.doubtful = null;
       this.identity = identity;
       this.refusal = null;
-      return { identity, hardState: position.hardState };
+      return { identity, hardState: position.hardState, rival };
     });
   }
 
@@ -127,10 +137,12 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
       const { clusterId: current } = identity;
       const isFitting = current === null || current === clusterId || isLaterEpoch(clusterId, current);
       assert(isFitting, 'a node belongs to one cluster for good');
-      const joined = { ...identity, clusterId };
-      await this.store(write, position, joined);
-      this.identity = joined;
+      await this.store(write, position, { ...identity, clusterId });
     });
+  }
+
+  setRival(clusterId: string | null): Promise<void> {
+    return this.change(() => this.session.transaction(0, () => writeMark(this.session, 'rival', clusterId)));
   }
 
   async compact(index: LogIndex): Promise<void> {
@@ -170,6 +182,12 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
    * @throws StorageError LOCKED if another process has taken over the data.
    */
   protected abstract append(batch: EntryBatch | null, hardState: HardState | null): Promise<void>;
+
+  /** Receives what {@link open} has found, before anything is changed. It throws to refuse the data. */
+  protected checkReach?(found: LogReach): void;
+
+  /** Receives how far the log has come, after each durable write. */
+  protected recordReach?(reach: LogReach): void;
 
   /** Runs a change of the stored log. If it fails, the position is in doubt. */
   private change(task: (position: LogPosition) => Promise<void>): Promise<void> {
@@ -214,7 +232,15 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
         await this.append(null, hardState);
       });
     }
-    this.position = after;
+    this.advance(after, identity);
+  }
+
+  /** @param joined - The identity that the write has stored, if any. */
+  private advance(position: LogPosition, joined: StoredIdentity | null): void {
+    this.identity = joined ?? this.identity;
+    assert(this.identity !== null, 'an open log has an identity');
+    this.recordReach?.(reachOf(this.identity, position));
+    this.position = position;
   }
 
   private async replaceEntries({ reset, batches }: EncodedWrite, before: LogPosition): Promise<void> {

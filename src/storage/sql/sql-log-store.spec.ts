@@ -16,7 +16,7 @@ class FixedClient extends StorageClient {
   protected async connect(nodeId: string, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     await Promise.resolve();
     this.batches.forEach(take);
-    return { identity: { nodeId, instanceId: 'i', clusterId: null, bootNumber: 1 }, hardState: null };
+    return { identity: { nodeId, instanceId: 'i', clusterId: null, bootNumber: 1 }, hardState: null, rival: null };
   }
 
   protected ask(): Promise<never> {

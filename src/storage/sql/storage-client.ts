@@ -34,6 +34,11 @@ export abstract class StorageClient {
     return null;
   }
 
+  /** See `LogStore.hasAsyncStandby`. */
+  hasAsyncStandby(): boolean {
+    return false;
+  }
+
   /** Connects if there is no connection, and opens the tables. Disconnects if the first attempt fails. */
   protected abstract connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog>;
 

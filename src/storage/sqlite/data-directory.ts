@@ -17,7 +17,7 @@ import { StorageError, corrupt } from '../errors/storage.errors.js';
 /** Whether files have owners and modes on this platform. */
 const hasModes = process.platform !== 'win32';
 const directoryMode = 0o700;
-const fileMode = 0o600;
+export const fileMode = 0o600;
 const writableByAll = 0o002;
 
 /** The start of a SQLite file, and the offset of its write version: 1 for a rollback journal, 2 for a WAL. */

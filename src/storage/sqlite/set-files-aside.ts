@@ -3,13 +3,13 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InstanceId } from '../../raft/index.js';
 import { makeLevel, syncDirectory } from './data-directory.js';
-import { logFile, snapshotFile } from './data-files.js';
+import { logFile, reachSuffix, snapshotFile } from './data-files.js';
 
 /** Suffix of a folder that does not have all files yet. */
 const unfinished = '.unfinished';
 
-/** Suffixes of a database and of the files that SQLite keeps beside it. */
-const suffixes = ['', '-wal', '-shm', '-journal'];
+/** Suffixes of a database and of the files beside it. */
+const suffixes = ['', '-wal', '-shm', '-journal', reachSuffix];
 
 /**
  * Moves the databases of `dataDir` into a folder in it.

@@ -1,9 +1,11 @@
 import type { HardState } from '../../raft/index.js';
 import type { EntryBatch } from '../sql/batch-codec.js';
+import type { LogReach } from '../sql/log-reach.js';
 import { batchColumns, batchValues, hardStateColumns, hardStateValues, replaceHardState } from '../sql/log-rows.js';
 import { LogRepository } from '../sql/log.repository.js';
 import type { SqliteConnection, SqliteStatement } from './sqlite-connection.js';
 import type { SqliteSession } from './sqlite-session.js';
+import type { TailGuard } from './tail-guard.js';
 
 type Statements = Readonly<Record<'begin' | 'insertBatch' | 'putHardState' | 'commit' | 'rollback', SqliteStatement>>;
 
@@ -11,6 +13,26 @@ type Statements = Readonly<Record<'begin' | 'insertBatch' | 'putHardState' | 'co
 export class SqliteLogRepository extends LogRepository<SqliteSession> {
   /** Prepared by the first append, so that damaged tables are reported when the log is opened. */
   private statements: Statements | null = null;
+
+  constructor(
+    session: SqliteSession,
+    private readonly guard: TailGuard,
+  ) {
+    super(session);
+  }
+
+  override async close(): Promise<void> {
+    await super.close();
+    this.guard.close();
+  }
+
+  protected override checkReach(found: LogReach): void {
+    this.guard.check(found);
+  }
+
+  protected override recordReach(reach: LogReach): void {
+    this.guard.record(reach);
+  }
 
   protected append(batch: EntryBatch | null, hardState: HardState | null): Promise<void> {
     const { connection } = this.session;

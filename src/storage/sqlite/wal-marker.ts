@@ -1,6 +1,5 @@
-import { renameSync } from 'node:fs';
-import { corrupt } from '../errors/storage.errors.js';
-import { readHeader } from './data-directory.js';
+import { copyFileSync, linkSync, renameSync } from 'node:fs';
+import { readHeader, sizeOf } from './data-directory.js';
 import { readValue } from './sqlite-connection.js';
 import type { SqliteConnection } from './sqlite-connection.js';
 
@@ -84,18 +83,25 @@ export function setDamagedWalAside(path: string, warn: (message: string) => void
   }
 }
 
-/**
- * Rejects a database whose WAL is lost. A mark below the stored boot number is accepted: it was left over by an earlier
- * release, which increments the boot number too but does not clear marks.
- *
- * @throws StorageError CORRUPT unless the stored boot number is above the mark.
- */
-export function requireLaterStart(connection: SqliteConnection, mark: number, path: string): void {
-  const starts = Number(readValue(connection, 'SELECT boot_number FROM node_identity WHERE id = 1'));
-  if (!(starts > mark)) {
-    throw corrupt(
-      `the node did not stop cleanly, and ${path}-wal, which held its latest writes, is missing or empty, or its ` +
-        'beginning is truncated or damaged (put the whole file back if you have it)',
-    );
+/** Copies a WAL of which SQLite could not read everything, since closing the database deletes it. */
+export function keepWal(path: string, warn: (message: string) => void): void {
+  const walPath = `${path}-wal`;
+  if (sizeOf(walPath) > 0) {
+    const kept = `${walPath}.damaged-${Date.now()}`;
+    try {
+      copyFileSync(walPath, kept);
+    } catch {
+      // On a full disk. A link would not outlast the writes of a recovery.
+      linkSync(walPath, kept);
+    }
+    warn(`${walPath} was copied to ${kept}; delete that once the node is ready`);
   }
+}
+
+/**
+ * Whether the node has started since a mark was set. Such a mark shows no loss: it was left over by an earlier release,
+ * which increments the boot number too but does not clear marks.
+ */
+export function hasLaterStart(connection: SqliteConnection, mark: number): boolean {
+  return Number(readValue(connection, 'SELECT boot_number FROM node_identity WHERE id = 1')) > mark;
 }

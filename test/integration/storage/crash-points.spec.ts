@@ -11,6 +11,7 @@ import { NodeTables } from '../../../src/storage/sql/node-tables.js';
 import { SqlLogStore } from '../../../src/storage/sql/sql-log-store.js';
 import { StorageClient } from '../../../src/storage/sql/storage-client.js';
 import { SqliteLogRepository } from '../../../src/storage/sqlite/sqlite-log.repository.js';
+import { TailGuard } from '../../../src/storage/sqlite/tail-guard.js';
 import { answerCall } from '../../../src/storage/sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../../../src/storage/sql/table-calls.js';
 import { openSession, sqliteLogOptions } from '../../../src/storage/sqlite/connect-sqlite.js';
@@ -100,7 +101,11 @@ describe('a log that is opened after a crash', () => {
   async function storeIn(directory: string) {
     const session = await openSession(sqliteLogOptions(directory));
     dataSources.push(session.dataSource);
-    return { log: new SqlLogStore(new LogAlone(new SqliteLogRepository(session))), dataSource: session.dataSource };
+    const guard = new TailGuard(join(directory, 'log.db'), false, () => undefined);
+    return {
+      log: new SqlLogStore(new LogAlone(new SqliteLogRepository(session, guard))),
+      dataSource: session.dataSource,
+    };
   }
 
   /** What a crash would leave of `live` is copied before each statement. */

@@ -117,10 +117,15 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
     cpSync(join(folder, part, node.id), copy, { recursive: true });
     const warnings: string[] = [];
     try {
-      await isUsable((keys) => new LocalSqliteStores(copy, (warning) => warnings.push(warning), keys), cluster, node, {
-        hasTokens,
-        key,
-      });
+      await isUsable(
+        (keys) => new LocalSqliteStores(copy, (warning) => warnings.push(warning), { keys }),
+        cluster,
+        node,
+        {
+          hasTokens,
+          key,
+        },
+      );
     } finally {
       rmSync(root, { recursive: true, force: true });
     }
@@ -375,7 +380,7 @@ it.each(['alone', 'encrypted/alone'])(
     const copy = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
     cpSync(join(goldenFolder, '0.8.0', part, 'alone'), copy, { recursive: true });
     const { key = '' } = all.find(({ expected }) => expected.version === '0.8.0')?.expected.encrypted ?? {};
-    const stores = new LocalSqliteStores(copy, () => undefined, part === 'alone' ? [] : [key]);
+    const stores = new LocalSqliteStores(copy, () => undefined, { keys: part === 'alone' ? [] : [key] });
     try {
       const store = new KeyValueStore();
       const versions = () =>

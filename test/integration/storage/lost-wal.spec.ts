@@ -37,6 +37,10 @@ async function runEarlierRelease(): Promise<void> {
   await fixture.change('log', 'UPDATE node_identity SET boot_number = boot_number + 1, checksum = NULL');
 }
 
+function cutEnd(file: string): void {
+  truncateSync(file, statSync(file).size - 100);
+}
+
 function damageMagic(file: string): void {
   writeFileSync(file, readFileSync(file).fill(0, 0, 1));
 }
@@ -154,13 +158,104 @@ describe('a log is whole', () => {
     expect(await found()).toEqual([written, 3]);
   });
 
-  it('up to a cut of its write-ahead log, which looks like the end of a crash', async () => {
+  it('after a power cut that tore a write which was never confirmed', async () => {
     await fixture.start().log.open('n1');
     await fixture.stop();
-    await crashAfter(4);
-    truncateSync(fixture.path('log.db-wal'), statSync(fixture.path('log.db-wal')).size - 100);
+    const { log } = fixture.start();
+    await log.open('n1');
+    await log.write(append(entries({ first: 1, last: 3 }), hardState(1)));
+    const reach = readFileSync(fixture.path('log.db-reach'));
+    await log.write(append([entry(4)]));
+    await fixture.crash();
+    writeFileSync(fixture.path('log.db-reach'), reach);
+    cutEnd(fixture.path('log.db-wal'));
 
     expect(await found()).toEqual(['1@1 2@1 3@1', 3]);
+  });
+
+  it.each<[string, (bytes: Buffer) => Buffer]>([
+    ['empty', () => Buffer.alloc(0)],
+    ['zeroed', (bytes) => bytes.fill(0)],
+    ['changed', (bytes) => Buffer.from(String(bytes).replace('"lastIndex":4', '"lastIndex":9'))],
+  ])('if the record of its reach is %s', async (_how, damage) => {
+    await crashAfter(4);
+    writeFileSync(fixture.path('log.db-reach'), damage(readFileSync(fixture.path('log.db-reach'))));
+
+    expect(await found()).toEqual(['1@1 2@1 3@1 4@1', 2]);
+  });
+
+  it('if it is new, beside the record of deleted data', async () => {
+    await crashAfter(4);
+    for (const name of readdirSync(fixture.dataDir).filter((each) => each !== 'log.db-reach')) {
+      rmSync(fixture.path(name));
+    }
+
+    expect(await found()).toEqual(['', 1]);
+  });
+});
+
+describe('a log whose write-ahead log has lost its end', () => {
+  const flipBit = (file: string): void => {
+    const bytes = readFileSync(file);
+    bytes.writeUInt8(bytes.readUInt8(bytes.length - 100) ^ 1, bytes.length - 100);
+    writeFileSync(file, bytes);
+  };
+
+  /** A crash after four entries of the cluster `c`. */
+  async function crashInCluster(): Promise<string> {
+    await fixture.start().log.open('n1');
+    await fixture.stop();
+    const { log } = fixture.start();
+    await log.open('n1');
+    await log.setClusterId('c');
+    for (const each of entries({ first: 1, last: 4 })) {
+      await log.write(append([each], hardState(1)));
+    }
+    await fixture.crash();
+    return fixture.path('log.db-wal');
+  }
+
+  it.each([cutEnd, flipBit])('is refused at each start, until the whole file is back (%p)', async (damage) => {
+    const wal = await crashInCluster();
+    const whole = readFileSync(wal);
+    damage(wal);
+    const damaged = readFileSync(wal);
+
+    for (let start = 0; start < 2; start += 1) {
+      await expect(found()).rejects.toThrow(
+        /ends at entry 3 of term 1, but had reached entry 4 .*--replace.*raftd recover/,
+      );
+    }
+
+    const kept = readdirSync(fixture.dataDir).filter((name) => name.startsWith('log.db-wal.damaged-'));
+    expect(kept.map((name) => readFileSync(fixture.path(name)).equals(damaged))).toEqual([true]);
+    writeFileSync(wal, whole);
+    expect(await found()).toEqual(['1@1 2@1 3@1 4@1', 3]);
+  });
+
+  it.each([
+    ['a cut', cutEnd, /lacks 1 entry: a recovery gives up/],
+    [
+      'a copy of the databases alone',
+      (wal: string) => {
+        rmSync(wal);
+        rmSync(fixture.path('log.db-reach'));
+      },
+      /lacks an unknown number of later entries: a recovery gives up/,
+    ],
+  ])('after %s is accepted by a recovery, and by a node only once that has finished', async (_how, damage, warning) => {
+    damage(await crashInCluster());
+    await fixture.start([], true).log.open('n1');
+    await fixture.stop();
+    expect(fixture.warnings.at(-1)).toMatch(warning);
+    await expect(found()).rejects.toMatchObject({ code: 'CORRUPT' });
+
+    const { log } = fixture.start([], true);
+    await log.open('n1');
+    await log.setClusterId('c.2-aa');
+    await fixture.stop();
+
+    expect((await fixture.start().log.open('n1')).identity.clusterId).toBe('c.2-aa');
   });
 });
 

@@ -120,7 +120,7 @@ async function makeCluster(
   const env = prepare({ scratch, to, key });
   const nodes = await namedNodes(names, { folder: scratch, args, env, strangers: [learner] });
   const start = ({ dataDir }: NamedNode): Stores =>
-    new LocalSqliteStores(dataDir, () => undefined, key === undefined ? [] : [key]);
+    new LocalSqliteStores(dataDir, () => undefined, { keys: key === undefined ? [] : [key] });
   const told = await eraseInTail(nodes, start, await tellAndStop(nodes, backupFolder));
   const found: { node: GoldenNode; state: GoldenState }[] = [];
   for (const node of nodes) {

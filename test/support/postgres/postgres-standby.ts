@@ -28,7 +28,6 @@ export class PostgresStandby {
     const following = `primary_conninfo=${primary.url}?application_name=standby`;
     const plan = { folder, port, user: '', password: '', settings: [...settings, following], logFile };
     const standby = new PostgresStandby(primary, new PostgresProcess(plan), join(folder, 'data'));
-    await primary.reload({ synchronous_standby_names: 'standby' });
     await standby.rebuild();
     return standby;
   }
@@ -64,6 +63,7 @@ export class PostgresStandby {
   }
 
   private async rebuild(): Promise<void> {
+    await this.primary.reload({ synchronous_standby_names: 'standby' });
     await copyData(this.primary, this.data);
     await writeFile(join(this.data, 'standby.signal'), '');
     await this.resume();

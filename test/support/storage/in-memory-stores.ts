@@ -37,6 +37,7 @@ export class InMemoryDisk {
   /** While it is set, calls that need space fail. */
   isFull = false;
   erasedIndex = 0;
+  rival: string | null = null;
   private process: DiskProcess | null = null;
   private gate: Deferred<null> | null = null;
   private fault: StorageError | null = null;
@@ -77,6 +78,16 @@ export class InMemoryDisk {
     if (this.isFull) {
       throw new StorageError('FULL', 'the disk is full');
     }
+  }
+
+  /** Called before a start is counted. It throws to refuse the data. */
+  onOpen(): void {
+    return;
+  }
+
+  /** Called when a write to the log has taken effect. */
+  onStored(): void {
+    return;
   }
 
   /** What a call waits for before it takes effect. */
@@ -150,6 +161,8 @@ export class InMemoryLogStore extends LogStore {
       if (identity !== null && identity.nodeId !== nodeId) {
         throw new StorageError('FOREIGN', `the data belong to node ${identity.nodeId}, not to ${nodeId}`);
       }
+      this.disk.onOpen();
+      this.rival = this.disk.rival;
       const bootNumber = (identity?.bootNumber ?? 0) + 1;
       const instanceId = identity?.instanceId ?? this.disk.instanceId ?? newInstanceId();
       this.disk.identity = { nodeId, instanceId, clusterId: identity?.clusterId ?? null, bootNumber };
@@ -163,6 +176,7 @@ export class InMemoryLogStore extends LogStore {
     const entries = write.entries.map(copyEntry);
     return this.change(() => {
       this.store({ ...write, entries });
+      this.disk.onStored();
     });
   }
 
@@ -190,6 +204,15 @@ export class InMemoryLogStore extends LogStore {
       assert(isFitting, 'a node belongs to one cluster for good');
       this.store(write);
       this.disk.identity = { ...identity, clusterId };
+      this.disk.onStored();
+    });
+  }
+
+  setRival(clusterId: string | null): Promise<void> {
+    return this.change(() => {
+      this.disk.requireSpace();
+      this.disk.rival = clusterId;
+      this.rival = clusterId;
     });
   }
 

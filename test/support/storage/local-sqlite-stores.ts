@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../src/raft/index.js';
 import { closed } from '../../../src/storage/errors/storage.errors.js';
+import type { SqliteAccess } from '../../../src/storage/sqlite/data-files.js';
 import type { EntryBatch } from '../../../src/storage/sql/batch-codec.js';
 import type { OpenedLog } from '../../../src/storage/sql/log.repository.js';
 import type { NodeTables } from '../../../src/storage/sql/node-tables.js';
@@ -15,8 +16,8 @@ export class LocalSqliteStores {
   readonly log: SqlLogStore;
   readonly snapshots: SqlSnapshotStore;
 
-  constructor(dataDir: string, warn: (message: string) => void, keys?: readonly string[]) {
-    const client = new LocalClient(dataDir, warn, keys);
+  constructor(dataDir: string, warn: (message: string) => void, access: SqliteAccess = {}) {
+    const client = new LocalClient(dataDir, warn, access);
     this.log = new SqlLogStore(client);
     this.snapshots = new SqlSnapshotStore(client);
   }
@@ -28,14 +29,14 @@ class LocalClient extends StorageClient {
   constructor(
     private readonly dataDir: string,
     private readonly warn: (message: string) => void,
-    private readonly keys: readonly string[] | undefined,
+    private readonly access: SqliteAccess,
   ) {
     super({ onWarning: warn, onFailure: () => undefined });
   }
 
   protected async connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     const isFirst = this.tables === null;
-    const tables = this.tables ?? (await connectSqlite(this.dataDir, this.warn, this.keys));
+    const tables = this.tables ?? (await connectSqlite(this.dataDir, this.warn, this.access));
     tables.snapshots.onVerification = (step) => this.onVerification(step);
     this.tables = tables;
     try {

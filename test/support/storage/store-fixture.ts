@@ -91,8 +91,8 @@ abstract class DirectoryFixture implements StoreFixture {
 export class SqliteFixture extends DirectoryFixture {
   private readonly started: LocalSqliteStores[] = [];
 
-  start(keys?: readonly string[]): LocalSqliteStores {
-    const stores = new LocalSqliteStores(this.dataDir, (message) => this.warnings.push(message), keys);
+  start(keys?: readonly string[], isRecovery = false): LocalSqliteStores {
+    const stores = new LocalSqliteStores(this.dataDir, (message) => this.warnings.push(message), { keys, isRecovery });
     this.started.push(stores);
     return stores;
   }

@@ -52,6 +52,7 @@ const cases: [alert: string, firing: Series, quiet: Series][] = [
   ['StorageFillsUp', ...oneValue('raftdb_storage_free_bytes', '1000-1x90', '2000-1x90')],
   ['StorageStalled', ...oneValue('raftdb_storage_stalled', 1, 0)],
   ['StorageStalled', ...oneValue('raftdb_storage_away', 1, 0)],
+  ['AsyncStandby', ...oneValue('raftdb_storage_async_standby', 1, 0)],
   ['LogWritesSlow', logWrites(980), logWrites(995)],
   ['RequestsRefused', ...oneValue('raftdb_requests_refused_total', '0+70x90', '0+50x90')],
   ['SnapshotsFail', ...oneValue('raftdb_snapshots_failed_total', '0+0x80 1+0x9', 1)],

@@ -32,7 +32,8 @@ const upkeeps: readonly Upkeep[] = [
 ];
 
 const root = temporaryFolder();
-const sqliteIn = (folder: string) => (keys: readonly string[]) => new LocalSqliteStores(folder, () => undefined, keys);
+const sqliteIn = (folder: string) => (keys: readonly string[]) =>
+  new LocalSqliteStores(folder, () => undefined, { keys });
 type Start = (keys: readonly string[]) => StartedStores;
 
 let unwatch: () => void;

@@ -281,8 +281,8 @@ describeWithServer('with a synchronous standby', () => {
 
   it('a session that began with synchronous_commit=local waits for a standby that is added', async () => {
     await server.reload({ synchronous_standby_names: null, synchronous_commit: 'local' });
-    const { log } = await startNode();
     await standby.stop();
+    const { log } = await startNode();
     await server.reload({ synchronous_standby_names: 'standby' });
     // The checkpointer tells the sessions that there are standbys.
     await server.query('CHECKPOINT');

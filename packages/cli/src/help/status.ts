@@ -4,6 +4,8 @@ Exit code:
   script can roll out the repair.
 
 Warnings of a member:
+  ASYNC_STANDBY         Its Postgres server has an asynchronous standby, so it will refuse to start
+                        (docs/operations/postgres.md).
   CLOCK_SKEW            Its clock differs by over 30 seconds from most members, or from this
                         machine.
   DNS_DEGRADED          Its lookups of a name are slow or fail (docs/operations/troubleshooting.md).

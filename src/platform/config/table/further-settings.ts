@@ -291,6 +291,12 @@ export const furtherSettings = {
       default: 'refuse',
       help: 'What to do if fsync, full_page_writes or synchronous_commit is off on the Postgres server, or a table is unlogged. If the server then crashes, it may lose acknowledged writes.',
     },
+    postgresAsyncStandby: {
+      kind: 'choice',
+      choices: ['refuse', 'accept'],
+      default: 'refuse',
+      help: 'What to do if the Postgres server has standbys, but no synchronous one. Accept that only if they are never promoted, which would lose acknowledged writes.',
+    },
   },
   'Connections between members': {
     frameBytesMax: {

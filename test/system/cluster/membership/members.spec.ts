@@ -76,8 +76,8 @@ describe('leadership', () => {
   });
 });
 
-/** Databases with what SQLite keeps beside them, and what was set aside once. */
-const expectedEntries = 5;
+/** Databases with the files beside them, and what was set aside once. */
+const expectedEntries = 6;
 
 async function nodeStatus(node: NodeProcess): Promise<{ instanceId: string; exclusion: string | null }> {
   const { body } = await node.json('/status');
