@@ -14,6 +14,7 @@ import { SliceScheduler } from './loop/slice-scheduler.js';
 import { NodeMetrics } from './node-metrics.js';
 import { Replica } from './replica.js';
 import { RaftService } from './raft.service.js';
+import { SecondClusterGuard } from './second-cluster-guard.js';
 import { StateLoader } from './start/state-loader.js';
 import { StoragePurger } from './storage-purger.js';
 
@@ -34,6 +35,7 @@ const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<ConsensusSetti
     RaftNodeFactory,
     Replica,
     Enrollment,
+    SecondClusterGuard,
     RaftService,
     FreeSpaceMonitor,
     StoragePurger,

@@ -14,6 +14,7 @@ import { withinTime } from './callers/within-time.js';
 import { CONSENSUS_SETTINGS } from './consensus.config.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';
+import { SecondClusterGuard } from './second-cluster-guard.js';
 import { bootstrapClusterId, bootstrapWrite } from './start/bootstrap.js';
 import type { InitialMember } from './start/bootstrap.js';
 import type { LoadedState } from './start/load-state.js';
@@ -38,12 +39,15 @@ export class Enrollment {
     private readonly loader: StateLoader,
     private readonly log: LogStore,
     transport: PeerTransport,
+    guard: SecondClusterGuard,
   ) {
     this.signal = lifecycle.createSignal();
     transport.onForeignGreeting((greeting) => {
       if (replica.clusterId === null) {
         this.greetings.push(greeting);
         this.greeted.resolve();
+      } else {
+        void guard.judge(greeting);
       }
     });
   }
@@ -120,7 +124,7 @@ export class Enrollment {
 function bootstrapRefusal(nodeId: string, greeting: ForeignGreeting): string {
   return (
     `cluster ${greeting.clusterId} lists ${nodeId} with other data and its member ${greeting.fromNodeId} is calling: ` +
-    `this node does not bootstrap a second cluster. Start it with --join ADDRESS of a member, after POST /join with ` +
-    `"replace": true or under a new id.`
+    `this node does not bootstrap a second cluster. Start it once with --join ADDRESS of a member and --replace, ` +
+    `or let it join under a new id.`
   );
 }

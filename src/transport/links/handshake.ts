@@ -1,6 +1,6 @@
 import type { ForeignGreeting, LocalIdentity } from '../../consensus/ports/peer-transport.port.js';
 import type { InstanceId, NodeId } from '../../raft/index.js';
-import { decodeGreeting, encodeHello, encodeRefusal, judgeHello } from '../wire/hello.js';
+import { decodeGreeting, encodeHello, encodeRefusal, judgeHello, ownVersions } from '../wire/hello.js';
 import type { ChannelKind, Hello, ProtocolVersions } from '../wire/hello.js';
 import type { RefusalReason } from '../wire/link-fault.js';
 
@@ -75,7 +75,8 @@ export function acceptorHandshake(
     opening: () => null,
     judge: (firstFrame) => {
       const { own, versions } = self();
-      const greeting = decodeGreeting(firstFrame, versions);
+      // Another cluster may have a lower level than this one.
+      const greeting = decodeGreeting(firstFrame, { min: ownVersions.min, max: versions.max });
       if (greeting.kind === 'refusal') {
         return { kind: 'refused', by: 'peer', reason: greeting.reason, from: null, answer: null };
       }
@@ -98,6 +99,9 @@ function judgeGreeting(
   if ((reason === 'noCluster' || reason === 'foreignCluster') && hello.toNodeId === own.nodeId) {
     const { clusterId, nodeId, toInstanceId } = hello;
     onForeign({ clusterId, fromNodeId: nodeId, expectedInstanceId: toInstanceId });
+  }
+  if (reason !== 'foreignCluster' && hello.versions.max < versions.min) {
+    return refusal('protocolVersion', null);
   }
   if (reason !== null || own.clusterId === null) {
     return refusal(reason ?? 'noCluster', hello.nodeId);

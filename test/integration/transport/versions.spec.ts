@@ -89,11 +89,12 @@ function pump(from: Socket, to: Socket, rewrite: Rewrite): void {
 }
 
 /** `a` dials `b`, which knows nobody, as a program of another version. */
-async function dialAs(rewrite: Rewrite): Promise<[TestPeer, TestPeer]> {
+async function dialAs(rewrite: Rewrite, prepare = (b: TestPeer): unknown => b): Promise<[TestPeer, TestPeer]> {
   const [a, b] = [await TestPeer.start('a', { logger }), await TestPeer.start('b', { logger })];
   peers.push(a, b);
   a.identify();
   b.identify();
+  prepare(b);
   b.knows(b.member);
   const port = await proxyBefore(b, rewrite);
   a.knows(a.member, { ...b.member, raftAddr: `127.0.0.1:${port}` });
@@ -134,6 +135,15 @@ describe('programs of different versions', () => {
     sockets.forEach((socket) => socket.destroy());
     await until(() => b.stats.refused.has('protocolVersion'), 'b refuses the older program');
     await until(() => a.transport.readableLevel('b', 'b-disk') === 0, 'a knows that they share no version');
+  });
+
+  it('of another cluster are reported, although they could not read the level of this one', async () => {
+    const [, b] = await dialAs(helloUpTo(ownVersions.min), (peer) => {
+      peer.transport.requireLevel(levelMax);
+      peer.identify('second');
+    });
+    await until(() => b.stats.refused.size > 0, 'b refuses the call');
+    expect(b.greetings).toContainEqual(expect.objectContaining({ fromNodeId: 'a', expectedInstanceId: 'b-disk' }));
   });
 
   it.each([0, 7, levelMin])('from before the last release are refused on data of level %d', async (level) => {

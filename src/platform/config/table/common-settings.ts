@@ -44,7 +44,7 @@ export const commonSettings = {
     },
     bootstrapExpect: {
       ...integer({ unit: 'nodes', min: 0, max: 9, default: 0 }),
-      help: 'Bootstraps a cluster of this many empty nodes. --join lists all of them, this one included, and both settings are the same on each. If a cluster exists already, the node joins it. If some nodes do not respond, it waits for them. A node with data ignores this setting. 0: the node only joins.',
+      help: 'Bootstraps a cluster of this many empty nodes. --join lists all of them, this one included, and both settings are the same on each. If a cluster exists already, the node joins it. If some nodes do not respond, it waits for them. A node with data keeps its cluster. 1 needs no --join, and keeps a node running although another cluster lists it. 0: the node only joins.',
     },
     learner: {
       kind: 'flag',

@@ -117,7 +117,7 @@ function checkSecrets({ rootTokenFile, joinTokenFile, rootTokenReset }: Settings
 
 /** Some settings are only for a node that joins. */
 function checkJoining({ join, learner, replace, bootstrapExpect }: Settings): void {
-  const given = learner ? '--learner' : replace ? '--replace' : bootstrapExpect > 0 ? '--bootstrap-expect' : null;
+  const given = learner ? '--learner' : replace ? '--replace' : bootstrapExpect > 1 ? '--bootstrap-expect' : null;
   if (given !== null && join.length === 0) {
     throw new SettingsError(`${given} is for a node that joins others: add --join`);
   }
