@@ -14,6 +14,8 @@ export interface Kept {
 export interface Recovery {
   readonly write: LogWrite;
   readonly configuration: Configuration;
+  /** The members of the former epoch, without the survivor. */
+  readonly others: readonly Member[];
   /** Number of entries in the log that were not known to be committed. All of them are kept. */
   readonly uncommittedCount: number;
 }
@@ -76,6 +78,7 @@ export function planRecovery(
   return {
     write: { reset, entries, hardState: { currentTerm: term, votedFor: null, commitIndex } },
     configuration,
+    others: before.members.filter(({ id }) => id !== self.id),
     uncommittedCount: lastIndex - commitIndex,
   };
 }

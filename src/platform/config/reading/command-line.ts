@@ -4,7 +4,7 @@ import { helpPage } from './help.js';
 import { loadSettings, noFiles } from './load-settings.js';
 import type { CommandLine, FileSettings } from './load-settings.js';
 import { readCertificates, readRecover, readRestore, takeFlag } from './offline-commands.js';
-import type { CertificatesRequest, RecoverRequest, RestoreRequest } from './offline-commands.js';
+import type { CertificatesRequest, RecoverCommand, RestoreRequest } from './offline-commands.js';
 import { programVersion } from './program-version.js';
 import { configFilesIn, hasQuestion } from './read-arguments.js';
 import type { Environment } from './read-variables.js';
@@ -16,7 +16,7 @@ type Accepted = Omit<Extract<CommandLine, { kind: 'run' }>, 'kind'>;
 export type CommandLineOutcome =
   | ({ readonly kind: 'run' } & Accepted)
   | ({ readonly kind: 'restore'; readonly request: RestoreRequest } & Accepted)
-  | ({ readonly kind: 'recover'; readonly request: RecoverRequest } & Accepted)
+  | ({ readonly kind: 'recover'; readonly request: RecoverCommand } & Accepted)
   | { readonly kind: 'certs'; readonly request: CertificatesRequest }
   | { readonly kind: 'chartSecrets'; readonly plan: string }
   | { readonly kind: 'exit'; readonly exitCode: 0 | 2; readonly output: string };

@@ -20,14 +20,17 @@ Each flag has an environment variable: RAFTDB_HTTP_BIND for --http-bind. The fla
 `;
 
 const commands = `restore creates the data of the first node of a new cluster from a backup, and exits.
-Then start the node with the same flags. The revision grows by N (default ${revisionBump}).
+Then start the node with the same flags.
 With --root-token-file, here or at the first start, the new cluster requires tokens.
 
 recover is for a cluster that has permanently lost its quorum. Check DNS and the network
 first, because members that cannot be reached may still be running. recover makes a
 stopped member the only voter of a new epoch of the cluster, and exits. Other nodes then
 join it with empty disks. GET /cluster/recovery on each survivor says which one to choose.
-The revision grows by N (default ${revisionBump}), so that none is reused.
+It refuses while another member runs, unless you give --force.
+
+Both raise the revision by N (default ${revisionBump}), so that none is reused. Unless N is
+lower than that, the revision also rises to 100 times the Unix time in milliseconds.
 
 certs creates a CA and a directory with a certificate for each host, for --tls-dir.
 `;

@@ -25,6 +25,11 @@ export interface RecoverRequest {
   readonly bump: number;
 }
 
+export interface RecoverCommand extends RecoverRequest {
+  /** Whether the other members are not asked first. */
+  readonly isForced: boolean;
+}
+
 /** Certificates to begin with. */
 export interface CertificatesRequest {
   /** Names or IP addresses by which others reach the nodes. */
@@ -100,11 +105,12 @@ function takeBump(flags: readonly string[]): { readonly bump: number; readonly r
  * @returns Null if the arguments are not those of this command.
  * @throws SettingsError if the members are missing, or one of them is named twice.
  */
-export function readRecover([command, ...flags]: readonly string[]): Command<RecoverRequest> | null {
+export function readRecover([command, ...flags]: readonly string[]): Command<RecoverCommand> | null {
   if (command !== 'recover') {
     return null;
   }
-  const { bump, rest: others } = takeBump(flags);
+  const unforced = flags.filter((flag) => !/^--?force$/.test(flag));
+  const { bump, rest: others } = takeBump(unforced);
   const { text, rest } = takeFlag(others, 'keep');
   const [first, ...more] = text?.split(',').map(readMember) ?? [];
   if (first === undefined) {
@@ -120,7 +126,10 @@ export function readRecover([command, ...flags]: readonly string[]): Command<Rec
   if (id !== null && id !== first.id) {
     throw new SettingsError(`--keep names ${first.id} first: the data must belong to that node, not to ${id}`);
   }
-  return { request: { keep, bump }, args: id === null ? ['-id', first.id, ...rest] : rest };
+  return {
+    request: { keep, bump, isForced: unforced.length < flags.length },
+    args: id === null ? ['-id', first.id, ...rest] : rest,
+  };
 }
 
 function readMember(text: string): KeptMember {
