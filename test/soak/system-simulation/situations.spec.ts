@@ -14,6 +14,8 @@ const aims: Partial<Record<Situation, Partial<Run>>> = {
   viewInterrupted: { workload: 'failover', faults: ['freezeNode'] },
   snapshotDuringErase: { workload: 'mixed', faults: ['erase', 'crashNode'] },
   staleTicketPublished: { faults: ['staleTicket'] },
+  lostTailRefused: { workload: 'single', faults: ['loseTail'] },
+  secondClusterStopped: { workload: 'single', faults: ['wipeFirstNode'] },
   copyReportedError: { workload: 'single', faults: ['narrowToken'] },
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },
   lockRetryForbidden: { workload: 'transfers', faults: ['narrowToken'] },

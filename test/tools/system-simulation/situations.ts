@@ -16,6 +16,8 @@ const situations = [
   'deadMemberRemoved',
   'dataSetAside',
   'staleTicketPublished',
+  'lostTailRefused',
+  'secondClusterStopped',
   'arrivalAfterTimeout',
   'arrivalAfterRetention',
   'arrivalAfterTenMinutes',

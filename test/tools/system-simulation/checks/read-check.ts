@@ -4,7 +4,7 @@ import type { Epoch } from '../cluster/epoch.js';
 import { driftMax } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
 
-/** How old a state each level may show. A deposed leader serves default reads for one election timeout. */
+/** How old a state each level may show. A deposed leader serves the level `default` for one election timeout. */
 const lagsMs = { consistent: 0, default: 1000 / (1 - driftMax), stale: Infinity };
 
 interface Read {
@@ -22,7 +22,7 @@ export class ReadCheck {
   constructor(private readonly world: World) {}
 
   /** @throws What `get` throws. */
-  async track({ who, key, level = 'default' }: Read, get: () => Promise<unknown>): Promise<void> {
+  async track({ who, key, level = 'consistent' }: Read, get: () => Promise<unknown>): Promise<void> {
     const { clock, report } = this.world;
     const calledMs = clock.nowMs;
     const value = await get();

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import type { StartOptions } from '../../../../src/raftd/embedded/start-options.js';
 import type { Dice } from '../kernel/dice.js';
 import { simulatedFolder } from '../kernel/kernel.js';
+import type { Direction } from '../kernel/network.js';
 import type { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
 import { httpPort, Machine } from './machine.js';
@@ -36,6 +37,8 @@ export class Deployment {
   wanted: readonly Machine[] = [];
   /** Programs are refused until the cluster has their tokens. */
   isReachable = false;
+  /** The hosts between which and the other nodes a firewall refuses connections. */
+  readonly rejected: string[] = [];
   readonly published = new Map<string, string>();
   private readonly keepsDeadNodes: boolean;
 
@@ -108,11 +111,18 @@ export class Deployment {
     }
   }
 
+  isRejected(direction: Direction): boolean {
+    const isBetweenNodes = direction.every((end) => this.machines.some(({ host }) => host === end));
+    return isBetweenNodes && direction[0] !== direction[1] && direction.some((end) => this.rejected.includes(end));
+  }
+
   private route(from: SimulatedProcess, host: string): string | null {
-    if (from.host.startsWith(programSubnet) && !this.isReachable) {
+    if ((from.host.startsWith(programSubnet) && !this.isReachable) || this.isRejected([from.host, host])) {
       return null;
     }
-    return host === balancerHost ? this.balance() : host;
+    const target = host === balancerHost ? this.balance() : host;
+    const isClient = !this.machines.some((machine) => machine.host === from.host);
+    return isClient && this.machines.some((machine) => machine.host === target && machine.startsAlone) ? null : target;
   }
 
   private balance(): string | null {

@@ -27,7 +27,7 @@ export class Ledger {
   onApplied({ lastApplied, digest }: Applier, entries: readonly Entry[]): void {
     const { deployment, kernel, report } = this.world;
     const machine = deployment.machines.find(({ process }) => process === kernel.current);
-    if (machine === undefined) {
+    if (machine === undefined || machine.startsAlone) {
       return;
     }
     const epoch = this.epochOf(machine) ?? this.begin(machine);

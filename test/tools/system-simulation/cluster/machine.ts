@@ -19,6 +19,8 @@ export class Machine {
   readonly formerDisks: Disk[] = [];
   /** Whether the node runs, or starts again after its outage. */
   isEnabled = false;
+  /** Whether it runs with the original command of a first node. Its cluster is then none of the ledger's, and no client reaches it. */
+  startsAlone = false;
   private node: SimulatedHost | undefined;
   private outageCount = 0;
 
@@ -30,7 +32,7 @@ export class Machine {
     this.host = `127.0.1.${10 + ordinal}`;
     this.httpAddr = `${this.host}:${httpPort}`;
     this.raftAddr = `${this.host}:8089`;
-    this.disk = new Disk(world.kernel);
+    this.disk = new Disk(world);
   }
 
   /** Undefined while the node is down. */
@@ -58,7 +60,8 @@ export class Machine {
     this.isEnabled = true;
     if (this.process === undefined && this.outageCount === 0) {
       world.report.headline(`${this.id} starts ${Object.keys(flags).join()}`);
-      const settings = world.server.settingsOf({ ...world.deployment.optionsOf(this), ...flags });
+      const alone = this.startsAlone ? { join: undefined, bootstrapExpect: 0, membersFile: undefined } : {};
+      const settings = world.server.settingsOf({ ...world.deployment.optionsOf(this), ...alone, ...flags });
       this.node = new SimulatedHost(world, this, settings);
     }
   }
@@ -91,12 +94,13 @@ export class Machine {
       this.world.report.headline(`${this.id} loses its data`);
     }
     this.stop();
+    this.startsAlone = false;
     this.replaceDisk();
   }
 
   replaceDisk(): void {
     this.formerDisks.push(this.disk);
-    this.disk = new Disk(this.world.kernel);
+    this.disk = new Disk(this.world);
   }
 
   /** As `raftd recover`. The stores must be closed. */

@@ -75,7 +75,7 @@ export class SimulatedHost implements NodeHost {
     this.world.traffic.observe(app.getHttpServer(), this.machine);
   }
 
-  /** A node may exit only if the cluster refuses it, or if its disk is full before it runs. Its service restarts it after the latter. */
+  /** A node may exit only if the cluster refuses it, its log has lost writes, or its disk is full before it runs. Its service restarts it after the last. */
   private fail(error: unknown): void {
     const { server, report } = this.world;
     const { exitCode, line } = server.exitCodeOf(error);
@@ -84,7 +84,7 @@ export class SimulatedHost implements NodeHost {
       void this.machine.interrupt('kill', restartMs);
       return;
     }
-    if (exitCode !== server.exitCodes.refused) {
+    if (exitCode !== server.exitCodes.refused && this.machine.disk.tail !== 'refused') {
       report.crash(error);
     }
     this.machine.stop();

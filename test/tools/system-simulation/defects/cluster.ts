@@ -13,6 +13,22 @@ export const clusterDefects: readonly Defect[] = [
     faults: ['loseQuorum', 'isolateNode'],
   },
   {
+    name: 'second-cluster',
+    bug: 'a first node that has lost its disk serves its new cluster although the former one calls it',
+    edits: [{ file: 'src/consensus/enrollment.ts', before: 'void guard.judge(greeting);', after: 'void guard;' }],
+    check: 'convergence',
+    workload: 'single',
+    faults: ['wipeFirstNode'],
+  },
+  {
+    name: 'lost-tail',
+    bug: 'a node whose log has lost its latest entries starts and votes',
+    edits: [{ file: 'src/storage/sql/log-reach.ts', before: 'endInTerm(found) < endInTerm(earlier)', after: 'false' }],
+    check: 'durability',
+    workload: 'single',
+    faults: ['loseTail'],
+  },
+  {
     name: 'reused-ticket',
     bug: 'a recovery ticket applies although the cluster has had a leader since',
     edits: [

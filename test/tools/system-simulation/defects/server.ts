@@ -72,6 +72,14 @@ export const serverDefects: readonly Defect[] = [
     faults: ['splitNodes'],
   },
   {
+    name: 'plain-reads',
+    bug: 'a read without a level is served by a deposed leader',
+    edits: [{ file: 'src/http/routes/shared/read-options.ts', before: "?? 'consistent')", after: "?? 'default')" }],
+    check: 'linearizability',
+    workload: 'single',
+    faults: ['rejectNode'],
+  },
+  {
     name: 'lower-level',
     bug: 'a new cluster stays one feature level below the highest',
     edits: [

@@ -35,6 +35,7 @@ export const nodeFaultKinds = [
   'slowDisk',
   'fillDisk',
   'isolateNode',
+  'rejectNode',
   'splitNodes',
   'partitionOneWay',
   'partitionClients',
@@ -48,6 +49,8 @@ export const maintenanceKinds = [
   'transferLeader',
   'loseQuorum',
   'staleTicket',
+  'loseTail',
+  'wipeFirstNode',
 ] as const;
 
 export const faultKinds = [...programFaultKinds, ...nodeFaultKinds, ...maintenanceKinds] as const;

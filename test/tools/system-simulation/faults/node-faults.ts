@@ -67,6 +67,7 @@ const faults: Record<NodeFaultKind, (fault: Fault) => Promise<unknown>> = {
     disk.freeBytes = Infinity;
   },
   isolateNode: ({ world, machine, ms }) => world.kernel.network.isolate(machine.host, ms),
+  rejectNode: reject,
   splitNodes: (fault) => partition(fault, bothWays(split(fault))),
   partitionOneWay: (fault) => partition(fault, oneWay(fault, split(fault))),
   partitionClients: (fault) => {
@@ -123,6 +124,16 @@ async function stepClock({ world, dice, machine: { process }, ms }: Fault): Prom
     await world.clock.sleep(ms);
     process.skewMs -= stepMs;
   }
+}
+
+/** A firewall resets and refuses the connections between a node and the others, which then replace it as a leader at once. */
+async function reject({ world: { clock, deployment, kernel }, machine, ms }: Fault): Promise<void> {
+  deployment.rejected.push(machine.host);
+  for (const endpoint of [...kernel.network.endpoints].filter(({ direction }) => deployment.isRejected(direction))) {
+    endpoint.cut();
+  }
+  await clock.sleep(ms);
+  deployment.rejected.splice(deployment.rejected.indexOf(machine.host), 1);
 }
 
 /** From the machine, and sometimes a second one, to all others or to some of them. */

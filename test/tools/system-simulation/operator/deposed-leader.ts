@@ -20,13 +20,15 @@ export function probeDeposedLeaders(world: World): void {
 }
 
 async function probe(world: World, machine: Machine, term: number): Promise<void> {
-  const { clock, deployment, operator, reads, report } = world;
+  const { clock, deployment, dice, operator, reads, report } = world;
   while (leadsBefore(machine, term)) {
     await operator.attempt((client) => client.put(key, clock.nowMs, { timeoutMs }), deployment.leader);
     if (leadsBefore(machine, term)) {
       report.count('readAtDeposedLeader');
     }
-    for (const level of ['consistent', 'default', 'stale'] as const) {
+    // Both together would travel in one batch, which names its level.
+    const linearizable = dice.pick([undefined, 'consistent'] as const);
+    for (const level of [linearizable, 'default', 'stale'] as const) {
       const read = { who: 'the operator', key, level };
       void operator.attempt((client) => reads.track(read, () => client.get(key, { level, timeoutMs })), machine);
     }

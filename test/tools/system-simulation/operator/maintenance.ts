@@ -5,6 +5,7 @@ import type { Dice } from '../kernel/dice.js';
 import { keyCount } from '../program/writing.js';
 import type { World } from '../world.js';
 import { Agenda } from './agenda.js';
+import { loseTail, wipeFirstNode } from './lost-data.js';
 import { loseQuorum, publishStaleTicket } from './quorum-loss.js';
 import { reconcile, removeMember } from './reconcile.js';
 
@@ -28,6 +29,8 @@ export class Maintenance {
       transferLeader: () => world.operator.attempt((client) => client.request('POST', '/cluster/leader', { body: {} })),
       loseQuorum: () => this.alone(() => loseQuorum(world, dice)),
       staleTicket: () => publishStaleTicket(world, dice),
+      loseTail: () => loseTail(world, dice),
+      wipeFirstNode: () => wipeFirstNode(world, dice),
     };
     void this.agenda.add(kind, async () => {
       await reconcile(world);

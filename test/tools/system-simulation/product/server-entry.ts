@@ -13,3 +13,5 @@ export { SnapshotStore } from '../../../../src/consensus/ports/snapshot-store.po
 export { StoredSize } from '../../../../src/consensus/ports/stored-size.port.js';
 export { decodeConfiguration } from '../../../../src/raft/index.js';
 export { KeyValueStore } from '../../../../src/state-machine/index.js';
+export { hasLostWrites, reachOf } from '../../../../src/storage/sql/log-reach.js';
+export { corrupt } from '../../../../src/storage/errors/storage.errors.js';

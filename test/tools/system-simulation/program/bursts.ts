@@ -34,7 +34,7 @@ export async function burst(program: Program, held: HeldLock | null): Promise<vo
     program,
     held,
     timeoutMs: dice.pick([undefined, undefined, 400, 8000]),
-    level: dice.pick([undefined, 'consistent', 'consistent', 'stale'] as const),
+    level: dice.pick(['default', undefined, 'consistent', 'stale'] as const),
     hasSignals: dice.chance(0.5),
   };
   const calls: Promise<void>[] = [];

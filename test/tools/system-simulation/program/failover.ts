@@ -43,7 +43,7 @@ function startCalls(program: Program): void {
       : client.put(expiring.prefix + process.uniqueId(), 0, { ttl: `${expiring.ttlMs}ms` }),
   );
   repeat('a read', () => {
-    const level = dice.pick(['default', 'consistent'] as const);
+    const level = dice.pick(['default', undefined] as const);
     return reads.track({ who: name, key, level }, () => client.get(key, { level }));
   });
 }

@@ -9,7 +9,7 @@ const accounts = ['a', 'b', 'c', 'd', 'e'].map((name) => bankPrefix + name);
 /** Of an account without a key, so that transfers go on after a restore or a rebuild. */
 const openingBalance = 100;
 
-const levels = ['stale', 'default', 'consistent'] as const;
+const levels = ['stale', 'default', undefined] as const;
 
 /** Moves units between accounts by transactions, and reads the accounts at every level and at past revisions. */
 export function startTransfers(program: Program): void {
