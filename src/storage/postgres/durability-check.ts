@@ -123,7 +123,8 @@ export class DurabilityCheck {
         'the Postgres server repeats a failed sync (data_sync_retry=on), which loses commits on most systems',
       );
     }
-    if (isOwner && this.hasAsyncStandby) {
+    // A start is refused instead, and a reconnect does not repeat the warning.
+    if (this.hasAsyncStandby && (isOwner || this.warnings.includes(asyncStandbyWarning))) {
       warnings.push(asyncStandbyWarning);
     } else if (this.hadStandbys && !server.hasStandbys) {
       // This is not refused, because a promoted standby has no standby of its own.
