@@ -1,7 +1,7 @@
 import { asyncStandbyWarning } from '../../shared/rules/async-standby.js';
 import { StorageError } from '../errors/storage.errors.js';
 import type { PostgresSession } from './postgres-session.js';
-import { replicationColumns, standbysOf } from './standbys.js';
+import { awaitsStandbys, replicationColumns, standbysOf } from './standbys.js';
 import type { Replication, Standbys } from './standbys.js';
 
 /** Oldest major version of the server that is tested. */
@@ -19,8 +19,6 @@ interface ServerState extends Replication {
   readonly unlogged: readonly string[];
   /** The `synchronous_commit` that a new session would get. */
   readonly commitLevel: string;
-  /** Whether `synchronous_standby_names` is set. */
-  readonly hasStandbys: boolean;
   readonly retriesSync: boolean;
 }
 
@@ -31,7 +29,6 @@ const stateQuery = `SELECT
   array(SELECT relname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE nspname = $1 AND relname = ANY($2::name[]) AND relpersistence = 'u' ORDER BY 1) AS unlogged,
   (SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit') AS "commitLevel",
-  trim(coalesce(current_setting('synchronous_standby_names', true), '')) <> '' AS "hasStandbys",
   ${replicationColumns},
   current_setting('data_sync_retry', true) IS NOT DISTINCT FROM 'on' AS "retriesSync"`;
 
@@ -104,7 +101,7 @@ export class DurabilityCheck {
       this.warn(warning);
     }
     this.warnings = warnings;
-    this.hadStandbys ||= server.hasStandbys;
+    this.hadStandbys ||= awaitsStandbys(server);
     return server;
   }
 
@@ -126,7 +123,7 @@ export class DurabilityCheck {
     // A start is refused instead, and a reconnect does not repeat the warning.
     if (this.hasAsyncStandby && (isOwner || this.warnings.includes(asyncStandbyWarning))) {
       warnings.push(asyncStandbyWarning);
-    } else if (this.hadStandbys && !server.hasStandbys) {
+    } else if (this.hadStandbys && !awaitsStandbys(server)) {
       // This is not refused, because a promoted standby has no standby of its own.
       warnings.push('the Postgres server no longer has synchronous_standby_names, so a failover could lose writes');
     }
@@ -158,8 +155,9 @@ function weakStorage({ disabled, unlogged }: ServerState): string[] {
 }
 
 /** With `local` a commit does not wait for the synchronous standbys: one that takes over would lack commits. */
-function weakCommits({ commitLevel, hasStandbys }: ServerState): string[] {
-  if (commitLevel === 'local' && hasStandbys) {
+function weakCommits(server: ServerState): string[] {
+  const { commitLevel } = server;
+  if (commitLevel === 'local' && awaitsStandbys(server)) {
     return ['synchronous_commit=local beside synchronous_standby_names'];
   }
   return commitLevel === 'off' ? ['synchronous_commit=off'] : [];

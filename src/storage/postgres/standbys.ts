@@ -18,11 +18,15 @@ export const replicationColumns = `coalesce(current_setting('synchronous_standby
         NOT IN ('pg_basebackup', 'pg_receivewal', 'barman_receive_wal', 'barman_streaming_backup'))
     FROM pg_stat_replication sender JOIN pg_stat_activity activity USING (pid)) AS receivers`;
 
+export function awaitsStandbys({ awaited }: Pick<Replication, 'awaited'>): boolean {
+  return awaited.trim() !== '';
+}
+
 /** While no awaited receiver is connected, commits wait, and so no standby lacks them. */
 export function standbysOf({ awaited, receivers }: Replication): Standbys {
   const names: readonly string[] = awaited.toLowerCase().split(/[\s,()"]+/);
   const confirming = receivers.filter(({ name }) => names.includes('*') || names.includes(name.toLowerCase()));
-  if (awaited.trim() !== '' && (confirming.length === 0 || confirming.some(({ isStandby }) => isStandby))) {
+  if (awaitsStandbys({ awaited }) && (confirming.length === 0 || confirming.some(({ isStandby }) => isStandby))) {
     return 'synchronous';
   }
   return receivers.some(({ isStandby }) => isStandby) ? 'asynchronous' : 'none';
