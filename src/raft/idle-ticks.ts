@@ -33,6 +33,7 @@ function hasWork(state: RaftState): boolean {
 function hasLeaderWork(state: RaftState): boolean {
   return (
     state.leadershipTransfer !== null ||
+    !state.leaderReads.isEmpty ||
     state.bulk.held.size > 0 ||
     state.configuration.members.some(({ id, role, promote }) => {
       const progress = state.progress.get(id);

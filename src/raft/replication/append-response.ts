@@ -40,7 +40,10 @@ export function handleHeartbeatResponse(state: RaftState, message: HeartbeatResp
     progress.isWiped = true;
     return;
   }
-  progress.ackedRound = Math.max(progress.ackedRound, message.round);
+  if (message.round > progress.ackedRound) {
+    progress.ackRank = state.otherMembers.filter((id) => ackedRoundOf(state, id) >= message.round).length;
+    progress.ackedRound = message.round;
+  }
   progress.contactTick = Math.max(progress.contactTick ?? -1, state.roundTicks.get(message.round) ?? -1);
   resume(state, message.from, progress);
   answerLeaderReads(state, confirmedRound(state));

@@ -39,9 +39,31 @@ export function sendProbe(state: RaftState, id: NodeId): void {
  */
 export function broadcastHeartbeat(state: RaftState): void {
   state.round += 1;
+  state.isRoundNarrow = false;
   state.heartbeatTick = state.now;
   recordRound(state);
   for (const id of state.otherMembers) {
+    sendHeartbeat(state, id, state.round);
+  }
+}
+
+/**
+ * Starts a round for reads that goes only to as many voters as it needs: those that answered their latest round first. If reads still
+ * wait at the next tick, a round to every member follows, so a voter that has just stalled delays them by one tick at most.
+ */
+export function sendNarrowRound(state: RaftState): void {
+  const { voterIds, quorumSize } = state.configuration;
+  const fastest = voterIds
+    .filter((id) => id !== state.config.nodeId)
+    .sort(
+      (left, right) =>
+        ackedRoundOf(state, right) - ackedRoundOf(state, left) ||
+        progressOf(state, left).ackRank - progressOf(state, right).ackRank,
+    )
+    .slice(0, quorumSize - Number(state.isVoter));
+  state.round += 1;
+  state.isRoundNarrow = true;
+  for (const id of fastest) {
     sendHeartbeat(state, id, state.round);
   }
 }

@@ -15,7 +15,7 @@ import {
   handleAppendEntriesResponse,
   handleHeartbeatResponse,
 } from '../replication/append-response.js';
-import { broadcastHeartbeat, progressOf } from '../replication/replicate.js';
+import { broadcastHeartbeat, progressOf, sendNarrowRound } from '../replication/replicate.js';
 import { handleInstallSnapshotResponse, resendOverdueChunks } from '../replication/send-snapshot.js';
 import { stepDown } from '../election/transitions.js';
 
@@ -26,7 +26,8 @@ export function tickLeader(state: RaftState): void {
   }
   resendOverdueChunks(state);
   promoteLearners(state);
-  if (state.now - state.heartbeatTick >= state.config.heartbeatIntervalTicks) {
+  const isReadDelayed = state.isRoundNarrow && !state.leaderReads.isEmpty;
+  if (isReadDelayed || state.now - state.heartbeatTick >= state.config.heartbeatIntervalTicks) {
     broadcastHeartbeat(state);
   }
 }
@@ -76,7 +77,7 @@ export function startReadRound(state: RaftState): void {
     return;
   }
   if (state.leaderReads.wantsRound({ last: state.round, confirmed: confirmedRound(state) })) {
-    broadcastHeartbeat(state);
+    sendNarrowRound(state);
   }
   answerLeaderReads(state, confirmedRound(state));
 }

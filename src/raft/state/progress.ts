@@ -70,6 +70,8 @@ export class Progress {
   lastHeardTick: number | null = null;
   /** Highest heartbeat round that it acknowledged in this term. */
   ackedRound = 0;
+  /** How many members had acknowledged that round before it. */
+  ackRank = 0;
   /** Tick at which the latest heartbeat that it acknowledged was sent. */
   contactTick: number | null = null;
   /** Heartbeat round that was current when `matchIndex` last moved. */

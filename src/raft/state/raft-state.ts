@@ -103,6 +103,8 @@ export class RaftState {
   readonly leaderReads = new LeaderReads();
   /** Number of the last heartbeat round; grows through all terms of this process. */
   round = 0;
+  /** That round went only to the voters that a quorum needs. */
+  isRoundNarrow = false;
   readonly roundTicks = new Map<number, number>();
   leadershipTransfer: LeadershipTransfer | null = null;
   /**

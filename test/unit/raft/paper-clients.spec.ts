@@ -28,7 +28,7 @@ describe('reads by read index', () => {
 
     leader.step(ack('b', 1), ack('c', 1));
     expect(leader.readOutcomes).toEqual([]);
-    expect(leader.says().filter((line) => line.includes('round=2'))).toHaveLength(4);
+    expect(leader.says().filter((line) => line.includes('round=2'))).toHaveLength(2);
     leader.step(ack('b', 2), ack('b', 2));
     expect(leader.readOutcomes).toEqual([]);
     leader.step(ack('c', 2));
@@ -43,10 +43,41 @@ describe('reads by read index', () => {
     leader.takeMessages();
     leader.step(ack('b', 2));
     expect(leader.readOutcomes.map((outcome) => outcome.ids)).toEqual([[1]]);
-    expect(leader.says()).toEqual(['a->b Heartbeat term=1 round=3 commit=1', 'a->c Heartbeat term=1 round=3 commit=0']);
+    expect(leader.says()).toEqual(['a->b Heartbeat term=1 round=3 commit=1']);
 
     leader.step(ack('b', 3));
     expect(leader.readOutcomes.map((outcome) => outcome.ids)).toEqual([[1], [2]]);
+  });
+
+  it.each([
+    ['a b c', 'c b', 'c'],
+    ['a b c', 'b c', 'b'],
+    ['a b c d e', 'e c b d', 'e c'],
+    ['a b c d e', 'd e', 'd e'],
+  ])('among %s, of which %s answered in this order, a round for reads goes to %s', (ids, answered, asked) => {
+    const leader = readyLeader(members(ids));
+    leader.step(...answered.split(' ').map((id) => ack(id, 1)));
+    leader.takeMessages();
+
+    leader.read();
+
+    expect(leader.takeMessages().map(({ to }) => to)).toEqual(asked.split(' '));
+  });
+
+  it('a voter that stalls delays a read by one tick, and later reads not at all', () => {
+    const leader = readyLeader();
+    leader.step(ack('b', 1), ack('c', 1));
+    leader.read();
+    leader.takeMessages();
+
+    leader.tick();
+    expect(leader.says()).toEqual(['a->b Heartbeat term=1 round=3 commit=1', 'a->c Heartbeat term=1 round=3 commit=0']);
+    leader.step(ack('c', 3));
+    expect(leader.readOutcomes).toEqual([{ ids: [1], readIndex: 1 }]);
+
+    leader.takeMessages();
+    leader.read();
+    expect(leader.says()).toEqual(['a->c Heartbeat term=1 round=4 commit=0']);
   });
 
   it('§6.4 the number of a round is never used again, not even in another term', () => {
@@ -73,8 +104,11 @@ describe('reads by read index', () => {
     const leader = readyLeader();
     leader.step(ack('b', 1));
     leader.read();
-    leader.tick(2);
-    leader.step(ack('c', 3, 0));
+    leader.tick();
+    leader.tick();
+    expect(leader.state.round).toBe(3);
+    leader.tick();
+    leader.step(ack('c', 4, 0));
     expect(leader.readOutcomes).toEqual([{ ids: [1], readIndex: 1 }]);
   });
 
