@@ -8,6 +8,11 @@ import { fileMode } from './data-directory.js';
 /** Every record has this size, so that it overwrites the previous one within one sector and needs no new space. */
 const recordBytes = 256;
 
+/** Where the fields of a record begin. It is binary, because JSON would double what the record costs a write. */
+const fieldAt = { checksum: 0, currentTerm: 4, lastTerm: 12, lastIndex: 20, hasVoted: 28, owner: 29 } as const;
+
+type Owner = Pick<LogReach, 'instanceId' | 'clusterId'>;
+
 /**
  * A small file that says how far the log has come. SQLite takes a damaged or cut write-ahead log for the torn end of a crash, so only a
  * record outside it can tell that confirmed writes are missing (ADR 42).
@@ -16,22 +21,37 @@ const recordBytes = 256;
  */
 export class ReachFile {
   private descriptor: number | null = null;
+  private readonly record = Buffer.alloc(recordBytes);
+  private readonly fields = this.record.subarray(fieldAt.currentTerm);
+  /** The one that {@link record} names. */
+  private owner: Owner | null = null;
 
   constructor(private readonly path: string) {}
 
   /** Null if the file is missing or fails its checksum, as it may after a power cut. */
   read(): LogReach | null {
-    const text = existsSync(this.path) ? readFileSync(this.path, 'utf8') : '';
-    const [checksum, json] = text.trimEnd().split(' ');
-    return json !== undefined && checksum === String(crc32(json)) ? (JSON.parse(json) as LogReach) : null;
+    const record = existsSync(this.path) ? readFileSync(this.path) : null;
+    if (
+      record?.length !== recordBytes ||
+      record.readUInt32LE(fieldAt.checksum) !== crc32(record.subarray(fieldAt.currentTerm))
+    ) {
+      return null;
+    }
+    return {
+      ...(JSON.parse(record.toString('utf8', fieldAt.owner)) as Owner),
+      currentTerm: record.readDoubleLE(fieldAt.currentTerm),
+      lastTerm: record.readDoubleLE(fieldAt.lastTerm),
+      lastIndex: record.readDoubleLE(fieldAt.lastIndex),
+      hasVoted: record.readUInt8(fieldAt.hasVoted) === 1,
+    };
   }
 
   /** On a full disk the file keeps its record. */
   write(reach: LogReach): void {
-    const json = JSON.stringify(reach);
+    this.encode(reach);
     try {
       this.descriptor ??= openSync(this.path, constants.O_WRONLY | constants.O_CREAT, fileMode);
-      writeSync(this.descriptor, `${crc32(json)} ${json}`.padEnd(recordBytes), 0);
+      writeSync(this.descriptor, this.record, 0, recordBytes, 0);
     } catch (error) {
       if (!isFull(toStorageError(error))) {
         throw error;
@@ -55,5 +75,18 @@ export class ReachFile {
       closeSync(this.descriptor);
       this.descriptor = null;
     }
+  }
+
+  private encode({ instanceId, clusterId, currentTerm, lastTerm, lastIndex, hasVoted }: LogReach): void {
+    const { record } = this;
+    if (this.owner?.instanceId !== instanceId || this.owner.clusterId !== clusterId) {
+      this.owner = { instanceId, clusterId };
+      record.write(JSON.stringify(this.owner).padEnd(recordBytes), fieldAt.owner);
+    }
+    record.writeDoubleLE(currentTerm, fieldAt.currentTerm);
+    record.writeDoubleLE(lastTerm, fieldAt.lastTerm);
+    record.writeDoubleLE(lastIndex, fieldAt.lastIndex);
+    record.writeUInt8(Number(hasVoted), fieldAt.hasVoted);
+    record.writeUInt32LE(crc32(this.fields), fieldAt.checksum);
   }
 }

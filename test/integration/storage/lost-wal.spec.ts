@@ -176,7 +176,7 @@ describe('a log is whole', () => {
   it.each<[string, (bytes: Buffer) => Buffer]>([
     ['empty', () => Buffer.alloc(0)],
     ['zeroed', (bytes) => bytes.fill(0)],
-    ['changed', (bytes) => Buffer.from(String(bytes).replace('"lastIndex":4', '"lastIndex":9'))],
+    ['changed to a later entry', (bytes) => bytes.fill(Buffer.from(Float64Array.of(9).buffer), 20, 28)],
   ])('if the record of its reach is %s', async (_how, damage) => {
     await crashAfter(4);
     writeFileSync(fixture.path('log.db-reach'), damage(readFileSync(fixture.path('log.db-reach'))));
