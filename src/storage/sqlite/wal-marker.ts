@@ -77,7 +77,7 @@ export function setDamagedWalAside(path: string, warn: (message: string) => void
   const walPath = `${path}-wal`;
   const start = readHeader(walPath, walFormat.headerBytes + walFormat.frameHeaderBytes);
   if (start !== null && !walFormat.magics.includes(start.readUInt32BE(0))) {
-    const kept = `${walPath}.damaged-${Date.now()}`;
+    const kept = keptName(walPath);
     renameSync(walPath, kept);
     warn(`${walPath} is damaged and was renamed to ${kept}; delete it once the node is ready`);
   }
@@ -87,7 +87,7 @@ export function setDamagedWalAside(path: string, warn: (message: string) => void
 export function keepWal(path: string, warn: (message: string) => void): void {
   const walPath = `${path}-wal`;
   if (sizeOf(walPath) > 0) {
-    const kept = `${walPath}.damaged-${Date.now()}`;
+    const kept = keptName(walPath);
     try {
       copyFileSync(walPath, kept);
     } catch {
@@ -96,6 +96,10 @@ export function keepWal(path: string, warn: (message: string) => void): void {
     }
     warn(`${walPath} was copied to ${kept}; delete that once the node is ready`);
   }
+}
+
+function keptName(walPath: string): string {
+  return `${walPath}.damaged-${Date.now()}`;
 }
 
 /**

@@ -1,7 +1,8 @@
-import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { keepWal } from '../../../src/storage/sqlite/wal-marker.js';
 import { SmallDisks } from '../../support/storage/small-disks.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
 import { append, chunksAt, entry, hardState, places, takeSnapshot } from '../../support/storage/samples.js';
@@ -35,6 +36,18 @@ describeWhereAllowed('files on a volume that is short of space', () => {
   async function mebibytes(file: string): Promise<number> {
     return (await stat(join(folder, file))).size / MIB;
   }
+
+  it('keep a damaged write-ahead log that there is no room to copy', async () => {
+    const [path, frames] = [join(folder, 'other.db'), Buffer.alloc(MIB, 7)];
+    await writeFile(`${path}-wal`, frames);
+    await disks.fill(folder);
+
+    keepWal(path, () => undefined);
+    await rm(`${path}-wal`);
+
+    const [kept = ''] = (await readdir(folder)).filter((name) => name.startsWith('other.db-wal.damaged-'));
+    expect(frames.equals(await readFile(join(folder, kept)))).toBe(true);
+  });
 
   it('shrink when the log is freed, and hold what is left', async () => {
     const data = new Uint8Array(MIB);
