@@ -10,6 +10,9 @@ const overheadBytesMax = 200;
 const urgentLogRate = 17 / 16;
 const urgentCallersMax = 1000;
 
+/** Beyond that it takes only remedies. A raise of the feature level has the reserve of a revocation. */
+const remedyLogRates = { purge: 35 / 32, revocation: 9 / 8 };
+
 /** I24: what a node keeps, and what it hands out at a time, stays within its limits. */
 export function checkBounds(state: RaftState, ready: Ready): void {
   checkLog(state, ready);
@@ -41,11 +44,17 @@ function checkBatch(
 function checkLog(state: RaftState, ready: Ready): void {
   const { nodeId, logBytesMax } = state.config;
   const appended = ready.write?.entries ?? [];
-  if (state.isLeader && appended.some((entry) => entry.kind === 'command')) {
+  const commands = appended.filter((entry) => entry.kind === 'command');
+  const rateOf = ({ data }: Entry): number => {
+    const remedy = state.config.remedyOf(data);
+    return remedy === null ? urgentLogRate : remedyLogRates[remedy];
+  };
+  if (state.isLeader && commands.length > 0) {
     // The limit is for commands; a change of the members in the same step comes on top.
     const changes = appended.filter((entry) => entry.kind === 'configuration');
     const changeBytes = changes.reduce((sum, entry) => sum + entry.data.length, 0);
-    const boundBytes = logBytesMax * urgentLogRate + changeBytes + overheadBytesMax * appended.length;
+    const boundBytes =
+      logBytesMax * Math.max(...commands.map(rateOf)) + changeBytes + overheadBytesMax * appended.length;
     holds(state.log.bytes <= boundBytes, 'I24', () => `the log of ${nodeId} takes ${state.log.bytes} bytes`);
   }
 }
