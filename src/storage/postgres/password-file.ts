@@ -1,4 +1,4 @@
-import { secretIn } from '../../platform/config/values/text-value.js';
+import { secretIn } from '../../platform/config/values/secret-files.js';
 import { readMountedFile } from '../../shared/io/mounted-files.js';
 import { asError } from '../../shared/lib/as-error.js';
 import { nativeError } from '../errors/classify-error.js';

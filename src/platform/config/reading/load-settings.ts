@@ -10,6 +10,7 @@ import { dataUnder, requireNoneLeftBehind } from '../values/data-directory.js';
 import { SettingsError, quote } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
 import { parsePath } from '../values/path-value.js';
+import { readSecretFile } from '../values/secret-files.js';
 import { acceptedValues, parseSettingValue } from '../values/setting-value.js';
 import type { SettingValue } from '../values/setting-value.js';
 import { pasteErrorIn } from '../values/paste-errors.js';
@@ -130,17 +131,21 @@ function valueOf(setting: Setting, given: Given | undefined): SettingValue {
   }
   const text = given?.text ?? hostname();
   const value = parseSettingValue(setting, text);
-  if (value !== undefined) {
+  if (value !== undefined && !namesSecretFile(setting)) {
     return value;
   }
   if (given === undefined) {
     throw new SettingsError(`the host name ${quote(text)} cannot be the id of the node: give one with --id`);
   }
-  throw new SettingsError(refusalOf(setting, given));
+  const read = typeof value === 'string' && setting.kind === 'text' ? readSecretFile(value, setting.form) : null;
+  if (read !== null && 'secret' in read) {
+    return read.secret;
+  }
+  throw new SettingsError(refusalOf(setting, given, read === null ? remedyFor(setting, text) : `; ${read.fault}`));
 }
 
 /** Never repeats a secret, a URL that may contain one, or what may be a secret in place of the path of its file. */
-function refusalOf(setting: Setting, { source, text }: Given): string {
+function refusalOf(setting: Setting, { source, text }: Given, remedy: string): string {
   const form = setting.kind === 'text' ? setting.form : null;
   const takes = `${source} takes ${acceptedValues(setting)}`;
   const clean = pasteErrorIn(text)?.clean ?? text;
@@ -148,5 +153,5 @@ function refusalOf(setting: Setting, { source, text }: Given): string {
     return `${takes}; there is no such file in ${process.cwd()} (the value is not shown, in case it is the secret itself)`;
   }
   const shown = isSecret(setting) || form === 'postgresUrl' ? '' : `, not ${quote(text)}`;
-  return `${takes}${shown}${remedyFor(setting, text)}${setting.kind === 'directory' ? dataUnder(text) : ''}`;
+  return `${takes}${shown}${remedy}${setting.kind === 'directory' ? dataUnder(text) : ''}`;
 }

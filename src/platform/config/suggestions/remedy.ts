@@ -3,13 +3,12 @@ import type { Setting, SettingName } from '../table/settings.js';
 import { acceptedForm } from '../values/accepted-form.js';
 import { faultOfIssuers } from '../values/jwt-issuers.js';
 import { quoteUnlessPlain } from '../values/messages.js';
-import { readKeyFile } from '../values/key-file.js';
 import { faultOfOrigins } from '../values/origins.js';
 import { unresolvedIn } from '../values/path-value.js';
 import { faultOfPostgresUrl } from '../values/postgres-url.js';
 import type { TextForm } from '../values/setting-row.js';
 import { pasteErrorIn, pasteErrorInPath, unreplaced } from '../values/paste-errors.js';
-import { endsWithLineEnd, readSecretFile } from '../values/text-value.js';
+import { endsWithLineEnd } from '../values/text-value.js';
 
 /** The flag for the listen address that corresponds to each advertised address. */
 const bindFlags: Partial<Record<SettingName, string>> = { haddr: '--http-bind', raddr: '--raft-bind' };
@@ -39,9 +38,7 @@ function textRemedy(form: TextForm, text: string): string {
     case 'secret':
       return endsWithLineEnd(text) ? '; it has a trailing newline: remove it' : '';
     case 'secretFile':
-      return pathRemedy(text) || fileRemedy(readSecretFile(text));
     case 'keyFile':
-      return pathRemedy(text) || fileRemedy(readKeyFile(text));
     case 'file':
     case 'folder':
       return pathRemedy(text);
@@ -80,10 +77,6 @@ function pathRemedy(text: string): string {
 
 function toWrite(text: string | null): string {
   return text === null || text === '' ? '' : `: write ${quoteUnlessPlain(text)}`;
-}
-
-function fileRemedy(read: ReturnType<typeof readSecretFile | typeof readKeyFile>): string {
-  return 'fault' in read && read.fault !== '' ? `; ${read.fault}` : '';
 }
 
 /**

@@ -12,7 +12,7 @@ export const DAY_MS = 24 * HOUR_MS;
  * - `postgresUrl`: `postgres://user@host:port/database?parameters`. It may contain a password.
  * - `secret`: has a variable and no flag, because other users can see the arguments of a process.
  * - `secretFile`: a file that contains a secret. The value is the secret, without the line break at its end.
- * - `keyFile`: see key-file.ts. The value is its keys, one on each line.
+ * - `keyFile`: see secret-files.ts. The value is its keys, one on each line.
  * - `file`: the path of a file that is read while the node runs. It may be missing.
  * - `schema`: a name in a database, 1 to 63 bytes. Default null: `raftdb_` and the id of the node.
  * - `issuers`: JSON, see jwt-issuers.ts.

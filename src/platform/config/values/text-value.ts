@@ -1,7 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { decodeFileText, encodingFault } from '../../../shared/io/file-text.js';
 import { faultOfIssuers } from './jwt-issuers.js';
-import { readKeyFile } from './key-file.js';
 import { parsePath } from './path-value.js';
 import { standardPostgresUrl } from './postgres-url.js';
 import type { TextForm } from './setting-row.js';
@@ -22,7 +19,7 @@ export const acceptedTexts: Readonly<Record<TextForm, string>> = {
   issuers: 'a JSON object of issuers by name',
 };
 
-/** The value of a text. Undefined if its form does not accept it. */
+/** The value of a text. Undefined if its form does not accept it. A secret's file is not read yet, so its value is the path. */
 export function parseText(form: TextForm, text: string): string | undefined {
   const trimmedUnless = (fault: string | null): string | undefined => (fault === null ? text.trim() : undefined);
   switch (form) {
@@ -30,14 +27,8 @@ export function parseText(form: TextForm, text: string): string | undefined {
       return standardPostgresUrl(text);
     case 'secret':
       return text === '' || endsWithLineEnd(text) ? undefined : text;
-    case 'secretFile': {
-      const read = readSecretFile(text);
-      return 'secret' in read ? read.secret : undefined;
-    }
-    case 'keyFile': {
-      const read = readKeyFile(text);
-      return 'keys' in read ? read.keys.join('\n') : undefined;
-    }
+    case 'secretFile':
+    case 'keyFile':
     case 'file':
     case 'folder':
       return parsePath(text);
@@ -62,33 +53,4 @@ function isSchemaName(text: string): boolean {
     pasteErrorIn(text) === null &&
     Buffer.byteLength(text) <= postgresNameBytesMax
   );
-}
-
-/** The secret in a file, or why there is none, to follow the name of the file. */
-type SecretFile = { readonly secret: string } | { readonly fault: string };
-
-/** Reads a file that contains a secret and at most one line end after it. */
-export function readSecretFile(text: string): SecretFile {
-  const path = parsePath(text);
-  if (path === undefined) {
-    return { fault: '' };
-  }
-  try {
-    return secretIn(readFileSync(path));
-  } catch (error) {
-    return { fault: `it cannot be read (${error instanceof Error ? error.message : String(error)})` };
-  }
-}
-
-/** Parses the content of a secret's file. */
-export function secretIn(bytes: Buffer): SecretFile {
-  const read = decodeFileText(bytes);
-  if (read === null) {
-    return { fault: `it ${encodingFault}` };
-  }
-  const secret = read.replace(/\r?\n$/, '');
-  if (secret === '') {
-    return { fault: 'it is empty' };
-  }
-  return /[\r\n]$/.test(secret) ? { fault: 'it has more than one newline after the secret' } : { secret };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { secretIn } from './text-value.js';
+import { secretIn } from './secret-files.js';
 
 const marked = '\ufeffgeheim ä\r\n';
 
