@@ -41,14 +41,15 @@ describe('the URL of a Postgres server', () => {
     ['postgres://db/app?SSLMODE=require', 'write sslmode'],
     ['postgres://db/app?sslmod=require', 'write sslmode'],
     ['postgres://db/app?ssl-root-cert=/ca', 'write sslrootcert'],
-    ['postgres://db/app?sslcrl=/crl', 'the driver does not know its parameter sslcrl'],
+    ['postgres://db/app?sslcrl=/crl', 'the driver does not know its parameter number 1'],
     ['postgres://db/app?colour=blue', 'leave it out'],
     ['postgres://db?dbname=app', 'postgres://host/database'],
     ['postgres://db/app?sslmode=', 'sslmode is empty'],
     ['postgres://db/app?ssl=require', 'write sslmode='],
     ['postgres://db/app?channel_binding=require', 'write sslmode='],
     ['postgres://db/app?sslmode=disable&gssencmode=require', 'write sslmode='],
-    ['postgres://db/app?sslrootcert=/none/ca.pem', '"/none/ca.pem", which cannot be read (ENOENT)'],
+    ['postgres://db/app?sslrootcert=/none/ca.pem', 'sslrootcert names a file that cannot be read (ENOENT)'],
+    ['postgres://db/app?sslrootcert=/', 'sslrootcert names a folder'],
     ['postgres://db/app?sslkey=/none/key.pem', 'sslkey names'],
     ['postgres://db-1:5432,db-2:5432/app', 'name one'],
     ['postgres://db/app # for now', 'a trailing comment'],
@@ -76,12 +77,37 @@ describe('the URL of a Postgres server', () => {
     expect(fault).not.toContain('geheim');
   });
 
+  it.each([
+    '/app?sslmode=require?password=geheim',
+    '/app?sslmode=require;Password=geheim',
+    '/app?user=app?password=geheim',
+    '/app?host=/socket?password=geheim',
+    '/app?sslrootcert=/ca.pem?password=geheim',
+    '/app?sslrootcert=/ca.pem?geheim',
+    '/app&password=geheim',
+    '/app password=geheim',
+    '&password=geheim',
+    '/app#password=geheim',
+    '/app?password=12&geheim',
+    '/app?password=12&geheim=34',
+    '/app?password:geheim',
+  ])('is refused if it ends in %s, which is not repeated', (end) => {
+    expect(faultOfPostgresUrl(`postgres://db${end}`)).toEqual(expect.not.stringContaining('geheim'));
+    expect(standardPostgresUrl(`postgres://db${end}`)).toBeUndefined();
+  });
+
+  it('does not repeat an unknown sslmode', () => {
+    expect(notesOfPostgresUrl('postgres://db/app?sslmode=require?pwd=geheim')).toEqual([
+      { level: 'warn', text: 'the sslmode in the Postgres URL is unknown, and is read as verify-full' },
+    ]);
+  });
+
   it('gives a line to what changes nothing, and to a word of TLS that the driver does not know', () => {
     const notes = notesOfPostgresUrl('postgres://db/app?sslmode=Require&connect_timeout=10&application_name=x');
     expect(notes.map(({ level, text }) => `${level} ${text.split(' ', 1)[0] ?? ''}`)).toEqual([
       'info connect_timeout',
       'info application_name',
-      'warn sslmode="Require"',
+      'warn the',
     ]);
     expect(notesOfPostgresUrl('postgres://db/app?sslmode=verify-full')).toEqual([]);
   });

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { closestMatch } from 'leven';
-import { quote, quoteUnlessPlain } from './messages.js';
 import type { SettingsNote } from './messages.js';
 import { pasteErrorIn } from './paste-errors.js';
 
@@ -65,7 +64,7 @@ const encoded = 'in a user name and a password write %25 for %, %2F for /, %3F f
 /**
  * What is wrong with the URL of a Postgres server and what to write instead. Null if it is right.
  *
- * The text repeats nothing that may be part of a password.
+ * Any part of a malformed URL may be a password, so this and the notes repeat only words that are listed in this file.
  */
 export function faultOfPostgresUrl(text: string): string | null {
   const trimmed = text.trim();
@@ -83,7 +82,7 @@ export function faultOfPostgresUrl(text: string): string | null {
   if (url === null) {
     return `it is not a URL: ${encoded}`;
   }
-  return faultOfAddress(url) ?? faultOfParameters(url) ?? faultOfFiles(url);
+  return faultOfAddress(url) ?? faultOfSeparators(url) ?? faultOfParameters(url) ?? faultOfFiles(url);
 }
 
 /** The URL in a form that `URL` reads: without a host, its credentials and port become parameters. Undefined if it is wrong. */
@@ -116,7 +115,7 @@ export function notesOfPostgresUrl(url: string): readonly SettingsNote[] {
     })),
     ...(mode === null || sslModes.includes(mode)
       ? []
-      : [{ level: 'warn', text: `sslmode=${quote(mode)} in the Postgres URL is read as verify-full` } as const]),
+      : [{ level: 'warn', text: 'the sslmode in the Postgres URL is unknown, and is read as verify-full' } as const]),
   ];
 }
 
@@ -155,6 +154,14 @@ function faultOfAddress(url: URL): string | null {
   return null;
 }
 
+/** After a wrong separator, a password is part of a database, user or host, which the errors of Postgres and Node repeat. */
+function faultOfSeparators({ hostname, pathname, hash, searchParams }: URL): string | null {
+  const values = [...searchParams].filter(([name]) => name !== 'password').flat();
+  return [hostname, pathname, hash, ...values].some((part) => /password\s*(?:=|%3d)/i.test(part))
+    ? 'its password follows a wrong separator: write one "?" before the first parameter, and "&" before each other'
+    : null;
+}
+
 function isEncoded(text: string): boolean {
   try {
     decodeURIComponent(text);
@@ -165,8 +172,8 @@ function isEncoded(text: string): boolean {
 }
 
 function faultOfParameters({ searchParams }: URL): string | null {
-  for (const [name, value] of searchParams) {
-    const fault = faultOfName(name) ?? faultOfValue(name, value, searchParams);
+  for (const [index, [name, value]] of [...searchParams].entries()) {
+    const fault = faultOfName(name, index + 1) ?? faultOfValue(name, value, searchParams);
     if (fault !== null) {
       return fault;
     }
@@ -174,7 +181,7 @@ function faultOfParameters({ searchParams }: URL): string | null {
   return null;
 }
 
-function faultOfName(name: string): string | null {
+function faultOfName(name: string, position: number): string | null {
   if (driverParameters.includes(name) || ignored.includes(name)) {
     return null;
   }
@@ -183,10 +190,10 @@ function faultOfName(name: string): string | null {
   const meant =
     all.find((each) => plain(each) === plain(name)) ?? closestMatch(name.toLowerCase(), all, { maxDistance: 2 });
   if (['dbname', 'database', 'db'].includes(name.toLowerCase())) {
-    return `its parameter ${name} is not read: write the database after the host, postgres://host/database`;
+    return `its parameter ${name.toLowerCase()} is not read: write the database after the host, postgres://host/database`;
   }
-  const advice = meant === undefined ? 'leave it out' : `write ${meant}`;
-  return `the driver does not know its parameter ${quoteUnlessPlain(name)}: ${advice}`;
+  const advice = meant === undefined ? 'leave it out, or write %26 for an "&" in a password' : `write ${meant}`;
+  return `the driver does not know its parameter number ${position}: ${advice}`;
 }
 
 function faultOfValue(name: string, value: string, parameters: URLSearchParams): string | null {
@@ -205,14 +212,15 @@ function faultOfValue(name: string, value: string, parameters: URLSearchParams):
   return null;
 }
 
+/** It does not read the file, which would empty a named pipe. */
 function faultOfFile(name: string, path: string): string | null {
   try {
-    readFileSync(path);
-    return null;
+    accessSync(path, constants.R_OK);
+    return statSync(path).isDirectory() ? `its parameter ${name} names a folder: name a file` : null;
   } catch (error) {
     const advice =
       name === 'sslrootcert' && path === 'system' ? ': leave it out to use the default CAs of Node.js' : '';
     const reason = typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : 'no file';
-    return `its parameter ${name} names ${quote(path)}, which cannot be read (${reason})${advice}`;
+    return `its parameter ${name} names a file that cannot be read (${reason})${advice}`;
   }
 }
