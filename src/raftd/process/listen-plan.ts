@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { bindAddress, formatAddress, isWildcardHost } from '../../shared/lib/address.js';
+import { bindAddress, formatAddress, isLocalName, isLoopback, isWildcardHost } from '../../shared/lib/address.js';
 
 /** Where a server of the node listens. */
 export interface ListenPlan {
@@ -53,15 +53,6 @@ export async function planListening(
 /** Every address of the plan as `host:port`. */
 export function shownPlan({ hosts, port }: ListenPlan): string {
   return hosts.map((host) => formatAddress({ host, port })).join(' and ');
-}
-
-/** Whether the name or the address means the machine that uses it. */
-export function isLocalName(host: string): boolean {
-  return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/i.test(host) || isLoopback(host);
-}
-
-function isLoopback(address: string): boolean {
-  return address === '::1' || /^(?:::ffff:)?127(?:\.\d+){3}$/.test(address);
 }
 
 function isOwn(address: string, { addresses }: Machine): boolean {

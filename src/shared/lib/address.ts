@@ -56,6 +56,16 @@ export function isWildcardHost(host: string): boolean {
   return groups.includes(':') && /^[0:]*$/.test(groups);
 }
 
+/** Whether the name or the address means the machine that uses it. */
+export function isLocalName(host: string): boolean {
+  return /^(?:.+\.)?localhost(?:\.localdomain)?\.?$/i.test(host) || isLoopback(host);
+}
+
+/** An IPv6 address may have the brackets of a URL. */
+export function isLoopback(address: string): boolean {
+  return /^(?:::1|\[::1\]|(?:::ffff:)?127(?:\.\d+){3})$/.test(address);
+}
+
 /** Whether the text is an address that others can dial. */
 export function isDialable(text: string): boolean {
   const address = parseAddress(text);

@@ -93,6 +93,11 @@ function connectionError(native: NativeError, cause: unknown): StorageError {
     const text = `the certificate of the Postgres server is not trusted; name its CA with sslrootcert in the URL (${message})`;
     return new StorageError('UNUSABLE', text, { cause });
   }
+  if (message.includes('does not support SSL')) {
+    const text =
+      'the Postgres server has no TLS; enable it there, or accept clear text with sslmode=disable in the URL';
+    return new StorageError('UNUSABLE', text, { cause });
+  }
   if (isTlsRefusal(native)) {
     const text = `TLS with the Postgres server failed; check the certificates, and the host and sslmode in the URL (${message})`;
     return new StorageError('UNUSABLE', text, { cause });

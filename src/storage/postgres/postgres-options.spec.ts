@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import pg from 'pg';
 import { temporaryFolder } from '../../../test/support/temporary-folder.js';
 import { loadTlsFiles } from './load-tls-files.js';
@@ -31,6 +31,27 @@ it.each([
   ['require&uselibpqcompat=true', 'require&uselibpqcompat=true'],
 ])('sslmode=%s is %s to the driver', async (mode, expected) => {
   expect(await urlFor(`postgres://db/app?sslmode=${mode}`)).toBe(`postgres://db/app?sslmode=${expected}`);
+});
+
+it.each([
+  ['postgres://db/app', {}, 'verify-full'],
+  ['postgres://10.0.0.7/app', {}, 'verify-full'],
+  ['postgres://localhost.example.com/app', {}, 'verify-full'],
+  ['postgres://localhost/app?host=db', {}, 'verify-full'],
+  ['postgres://db/app?uselibpqcompat=true', {}, 'verify-full'],
+  ['postgres:///app', { PGHOST: 'db' }, 'verify-full'],
+  ['postgres://db/app', { PGSSLMODE: 'disable' }, null],
+  ['postgres://db/app?ssl=0', {}, null],
+  ['postgres://LocalHost/app', {}, null],
+  ['postgres://127.0.0.2/app', {}, null],
+  ['postgres://[::1]/app', {}, null],
+  ['postgres://%2Fvar%2Frun/app', {}, null],
+  ['postgres://db/app?host=/var/run', {}, null],
+  ['postgres:///app', {}, null],
+])('%s with the variables %j gets the sslmode %s', async (url, variables, expected) => {
+  const environment = jest.replaceProperty(process, 'env', variables);
+  const driverUrl = await urlFor(url).finally(() => environment.restore());
+  expect(new URL(String(driverUrl)).searchParams.get('sslmode')).toBe(expected);
 });
 
 it('a certificate that is being replaced is waited for', async () => {

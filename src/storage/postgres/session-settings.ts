@@ -9,6 +9,10 @@ const lockWaitPart = 0.9;
 /** Keeps the sessions of an idle node open, whatever applies to others. Servers before version 14 end no idle ones. */
 const stayConnected = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
 
+/** Keeps the values of a failed statement out of the server's log. Servers before version 13 never log them. */
+const hideParameters =
+  "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'log_parameter_max_length_on_error'";
+
 /**
  * Compressing batches and snapshots with the default method takes several times as long. A method that an administrator has
  * chosen is kept, since a standby may lack lz4. Servers before version 14 have no choice.
@@ -29,6 +33,7 @@ export async function configureSession(session: PostgresSession, timeoutMs: numb
   await session.query('SET client_min_messages = warning');
   await session.query(`SET lock_timeout = ${Math.round(lockWaitPart * timeoutMs)}`);
   await session.query(stayConnected);
+  await session.query(hideParameters);
   await session.query(compressQuickly);
   const idleSeconds = await limitSetting(session, 'tcp_keepalives_idle', keepAlive.idleSeconds);
   const intervalSeconds = await limitSetting(session, 'tcp_keepalives_interval', keepAlive.intervalSeconds);

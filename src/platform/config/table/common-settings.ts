@@ -106,7 +106,7 @@ export const commonSettings = {
       kind: 'text',
       form: 'postgresUrl',
       default: null,
-      help: 'Postgres server and database. The URL takes the parameters sslmode, sslrootcert, sslcert and sslkey, and parameters that the driver does not know are refused. Put a URL with a password into the variable.',
+      help: 'Postgres server and database. The URL takes the parameters sslmode, sslrootcert, sslcert and sslkey, and parameters that the driver does not know are refused. Without sslmode, a server on another machine needs TLS with a valid certificate. Put a URL with a password into the variable.',
     },
     postgresPasswordFile: {
       kind: 'text',
