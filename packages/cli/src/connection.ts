@@ -43,7 +43,6 @@ export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal):
   });
 }
 
-/** With `tls`, the client uses HTTPS for every endpoint without a scheme, the default included. */
 export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSignal): ClientOptions {
   const options = completed(flags);
   const { endpoints = defaultEndpoints, cacert, cert, key, timeout } = options;

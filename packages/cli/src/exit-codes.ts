@@ -77,14 +77,12 @@ function remedyOf({ code, status, message, details }: RaftdbError): string | und
   return (status === null ? tlsRemedy(message) : null) ?? remedies[code];
 }
 
-/** By the messages of OpenSSL, which say what is wrong and not what to do. */
+/** Neither OpenSSL nor the client knows the flags. */
 function tlsRemedy(message: string): string | null {
   if (/certificate/i.test(message)) {
     return 'Check the CA certificate in --cacert or RAFTDB_CACERT, and any client certificate in --cert and --key.';
   }
-  return /wrong version number|packet length/i.test(message)
-    ? 'This port serves plain HTTP. Remove https://, --cacert, --cert and --key.'
-    : null;
+  return message.includes('serves plain HTTP') ? 'With http://, leave out --cacert, --cert and --key.' : null;
 }
 
 function exitCodeOf(error: RaftdbError): ExitCode {

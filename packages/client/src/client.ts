@@ -58,9 +58,9 @@ export interface ClientOptions {
    * The addresses of the nodes, such as `http://localhost:8091`, as an array or separated by commas. Any of them may be
    * down. One DNS name for all nodes works too, and so does a load balancer that picks a node for each connection.
    *
-   * An address without a scheme defaults to port 8091. It uses HTTPS if a `tls` option is set or another address begins
-   * with `https://`. An address may include the path prefix of a proxy. The client contacts only these addresses and
-   * follows no redirects.
+   * An address without a scheme defaults to port 8091. It uses HTTPS if a `tls` option is set, if another address begins
+   * with `https://`, or if there is a token and the address is not loopback. An address may include the path prefix of a
+   * proxy. The client contacts only these addresses and follows no redirects.
    */
   readonly endpoints: string | readonly string[];
   /**
@@ -219,7 +219,6 @@ export class RaftdbClient extends Reader {
     checkOptions('RaftdbClient', given, clientNames);
     const {
       namespace = '',
-      tls,
       timeoutMs = 15_000,
       attemptMs = 6000,
       waitWhenLimited = false,
@@ -228,7 +227,7 @@ export class RaftdbClient extends Reader {
       json = JSON,
       runtime = systemRuntime,
     } = given;
-    const endpoints = new Endpoints(given.endpoints, tls, runtime);
+    const endpoints = new Endpoints(given, runtime);
     const credentials = credentialsOf(given);
     const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined, given.limitsTokenWait);
     if (given.jobs === false) {

@@ -1,3 +1,4 @@
+import { isLocalName } from '../../../../src/shared/lib/address.js';
 import { assert } from '../../../../src/shared/lib/assert.js';
 import { RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
@@ -5,6 +6,14 @@ import type { TlsOptions } from '../transport/transport.js';
 
 /** Of nodes that are told nothing else. */
 const defaultPort = 8091;
+
+/** The options of a client that decide its addresses. */
+interface EndpointOptions {
+  readonly endpoints: string | readonly string[] | undefined;
+  readonly tls?: TlsOptions | undefined;
+  readonly token?: unknown;
+  readonly tokenFile?: unknown;
+}
 
 /** The addresses of the nodes. One is used until it fails. */
 export class Endpoints {
@@ -15,19 +24,22 @@ export class Endpoints {
   private keptForRenewals: URL | null = null;
 
   /**
-   * An address without a scheme uses HTTPS if a TLS option is set or another address uses it: a token must not travel in clear text
-   * because a scheme was left out.
+   * An address without a scheme uses HTTPS if a TLS option is set or another address uses it. So does one that would get a token,
+   * unless it is loopback: a token must not travel in clear text because a scheme was left out.
    *
    * @throws RaftdbError if one is not an address with http: or https:.
    */
-  constructor(endpoints: string | readonly string[] | undefined, tls: TlsOptions | undefined, runtime: Runtime) {
+  constructor({ endpoints, tls, token, tokenFile }: EndpointOptions, runtime: Runtime) {
     const listed = [endpoints ?? []]
       .flat()
       .flatMap((each) => each.split(','))
       .map((each) => each.trim());
     const hasTls = Object.values(tls ?? {}).some((option) => option !== undefined);
     const scheme = hasTls || listed.some((each) => /^https:\/\//i.test(each)) ? 'https' : 'http';
-    this.urls = listed.filter((each) => each !== '').map((each) => parse(each, scheme));
+    const hasToken = (token ?? tokenFile) !== undefined;
+    this.urls = listed
+      .filter((each) => each !== '')
+      .map((each) => parse(each, hasToken && !isLocalName(parse(each, scheme).hostname) ? 'https' : scheme));
     if (this.urls.length === 0) {
       throw noEndpoint('The client needs `endpoints`');
     }
