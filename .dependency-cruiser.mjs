@@ -1,9 +1,14 @@
 /** What is pure, and so may be imported by the core. */
 const pure = ['shared/lib', 'shared/rules'];
 const [protocol, io, ports] = ['shared/protocol', 'shared/io', 'consensus/ports'];
-const [config, lifecycle, metrics, tls, runtime] = ['config', 'lifecycle', 'metrics', 'tls', 'process'].map(
-  (room) => `platform/${room}`,
-);
+const [config, lifecycle, metrics, tls, network, runtime] = [
+  'config',
+  'lifecycle',
+  'metrics',
+  'tls',
+  'network',
+  'process',
+].map((room) => `platform/${room}`);
 
 /** What each folder of src/ imports besides itself. Reading top to bottom is reading from the core outwards. */
 const imports = {
@@ -19,13 +24,14 @@ const imports = {
   [lifecycle]: pure,
   [tls]: [metrics, lifecycle, config, io, ...pure],
   [metrics]: [config],
+  [network]: [config, io, ...pure],
   [runtime]: [config, io, ...pure],
   storage: [ports, 'raft', runtime, config, metrics, io, ...pure],
-  transport: [ports, 'raft', tls, config, metrics, io, ...pure],
+  transport: [ports, 'raft', tls, network, config, metrics, io, ...pure],
   consensus: ['raft', runtime, lifecycle, config, metrics, ...pure],
   services: ['backup-format', 'consensus', 'state-machine', runtime, metrics, lifecycle, config, 'shared'],
-  cluster: ['services', 'consensus', 'state-machine', tls, lifecycle, config, 'shared'],
-  http: ['cluster', 'services', 'consensus', 'state-machine', runtime, metrics, tls, config, 'shared'],
+  cluster: ['services', 'consensus', 'state-machine', tls, network, lifecycle, config, 'shared'],
+  http: ['cluster', 'services', 'consensus', 'state-machine', runtime, metrics, tls, network, config, 'shared'],
 };
 
 /**

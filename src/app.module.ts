@@ -8,6 +8,7 @@ import { ConsensusModule } from './consensus/consensus.module.js';
 import { HttpModule } from './http/http.module.js';
 import { LifecycleModule } from './platform/lifecycle/lifecycle.module.js';
 import { MetricsModule } from './platform/metrics/metrics.module.js';
+import { NetworkModule } from './platform/network/network.module.js';
 import { NodeStartup } from './node-startup.js';
 import { ServicesModule } from './services/services.module.js';
 import type { Engine } from './services/validation/engine.js';
@@ -41,6 +42,7 @@ export class AppModule {
         configModule(settings),
         LifecycleModule,
         MetricsModule,
+        NetworkModule,
         TlsModule.register(tls),
         ValidationModule.register(overrides.validationEngine),
 

@@ -7,6 +7,7 @@ import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../shared/lib/assert.js';
 import { ThrottledLogger } from '../shared/lib/throttled-logger.js';
 import { NodeLifecycle } from '../platform/lifecycle/node-lifecycle.js';
+import { AllowedAddresses } from '../platform/network/allowed-addresses.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
 import { MemberClient } from './client/member-client.js';
 import { Bootstrap } from './bootstrap/bootstrap.js';
@@ -28,6 +29,7 @@ export class ClusterStartup {
     private readonly bootstrap: Bootstrap,
     private readonly membersFile: MembersFile,
     private readonly client: MemberClient,
+    private readonly addresses: AllowedAddresses,
     lifecycle: NodeLifecycle,
   ) {
     this.signal = lifecycle.createSignal();
@@ -58,11 +60,20 @@ export class ClusterStartup {
     const { identity } = this.replica;
     assert(identity !== null, 'the node knows who it is');
     const { nodeId: id, instanceId } = identity;
-    const { haddr: httpAddr, raddr: raftAddr, join: targets, learner, replace } = this.settings;
-    const { clusterId } = await joinCluster({
+    const {
+      haddr: httpAddr,
+      raddr: raftAddr,
+      join: targets,
+      learner,
+      replace,
+      rootTokenFile,
+      tokenMode,
+    } = this.settings;
+    const { clusterId, members } = await joinCluster({
       targets,
       // The members file of the leader decides who may join.
       viaLeader: this.membersFile.isGiven,
+      needsTokenMode: rootTokenFile !== null && tokenMode === 'refuse',
       self: {
         ...{ id, instanceId, httpAddr, raftAddr },
         ...(learner ? { learner } : {}),
@@ -72,6 +83,7 @@ export class ClusterStartup {
       log: new ThrottledLogger(this.logger, performance),
       client: this.client,
     });
+    this.addresses.addMembers(members);
     await this.enrollment.join(clusterId);
   }
 

@@ -17,6 +17,7 @@ import { refuseExcessConnections } from './hooks/excess-connections.js';
 import { verifyJwts } from './hooks/jwt.js';
 import { shedWrites } from './hooks/load-shedding.js';
 import { resolveProxyAddress } from './hooks/proxy-address.js';
+import { PublicAddresses } from './hooks/public-address.js';
 import { RateLimit } from './hooks/rate-limit.js';
 import { checkHeaders } from './hooks/request-headers.js';
 import { measureRequests } from './hooks/request-metrics.js';
@@ -49,6 +50,7 @@ export class RequestPipeline {
     private readonly metrics: Metrics,
     private readonly observer: RequestObserver,
     private readonly verifier: JwtVerifier,
+    private readonly publicAddresses: PublicAddresses,
     private readonly rateLimit: RateLimit,
     private readonly raft: RaftService,
     private readonly scheduler: Scheduler,
@@ -89,6 +91,7 @@ export class RequestPipeline {
       // These two identify the client that the rate limit charges.
       resolveProxyAddress(settings.trustedProxies),
       verifyJwts(this.verifier),
+      this.publicAddresses.hook(sender),
       this.rateLimit.hook(sender),
     ];
     for (const hook of hooks.filter((each) => each !== null)) {

@@ -1,6 +1,7 @@
 import { CorruptStateError, FoundingRefusedError, RescueRefusedError } from '../consensus/callers/consensus.errors.js';
 import { MalformedBytesError } from '../shared/lib/bytes.js';
 import { WrongClockError } from '../shared/rules/revision-bump.js';
+import { SettingsError } from '../platform/config/values/messages.js';
 import { ListenError } from './process/listen-error.js';
 import { JoinRefusedError } from '../cluster/joining/joiner.js';
 import { StorageError } from '../storage/errors/storage.errors.js';
@@ -44,7 +45,7 @@ function codeOf(error: unknown): number {
   if (error instanceof RescueRefusedError) {
     return exitCodes.dataUnusable;
   }
-  if (error instanceof CertificateError || error instanceof WrongClockError) {
+  if ([SettingsError, CertificateError, WrongClockError].some((kind) => error instanceof kind)) {
     return exitCodes.settingsRefused;
   }
   return error instanceof ListenError ? exitCodes.portInUse : exitCodes.failure;

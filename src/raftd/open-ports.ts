@@ -2,11 +2,13 @@ import { lookup } from 'node:dns/promises';
 import { Logger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Settings } from '../platform/config/table/settings.js';
+import { SettingsError } from '../platform/config/values/messages.js';
 import { bindAddress, formatAddress, isLocalName, parseAddress } from '../shared/lib/address.js';
 import { orListenError } from './process/listen-error.js';
 import { planListening, shownPlan } from './process/listen-plan.js';
 import type { ListenPlan } from './process/listen-plan.js';
 import { NodeTls } from '../platform/tls/node-tls.js';
+import { tlsFiles } from '../platform/tls/tls-files.js';
 import { listenAlsoAt } from '../transport/links/further-address.js';
 import { PeerServer } from '../transport/links/peer-server.js';
 
@@ -16,13 +18,21 @@ export interface PortPlans {
   readonly peers: ListenPlan;
 }
 
-/** @throws ListenError if a name does not resolve. */
+/** @throws ListenError if a name does not resolve; SettingsError if the peer port would bypass the tokens. */
 export async function planPorts(settings: Settings): Promise<PortPlans> {
   const [http, peers] = [httpPort(settings), peerPort(settings)];
-  return {
+  const plans = {
     http: await orListenError(http, () => planListening(http)),
     peers: await orListenError(peers, () => planListening(peers)),
   };
+  const { rootTokenFile, joinTokenFile, peerTlsMode } = settings;
+  const isUnprotected = isOpen(plans.peers) && tlsFiles(settings).peers === null;
+  if ((rootTokenFile ?? joinTokenFile) !== null && isUnprotected && peerTlsMode !== 'accept') {
+    throw new SettingsError(
+      'without TLS, the peer port gives all data to nodes that have no token: add --tls-dir, or --peer-tls-mode accept if only members can reach that port',
+    );
+  }
+  return plans;
 }
 
 /** The settings of a node that listens for its peers at the first address of the plan. */
@@ -57,20 +67,21 @@ export async function openPorts(app: NestFastifyApplication, settings: Settings,
   logger.log(`listening: HTTP on ${shownPlan(http)}, peers on ${shownPlan(peers)}`);
   const open = openToOthers(plans, app.get(NodeTls));
   if (open !== null) {
-    logger.warn(
-      `${open} without TLS, and other machines can reach it: whoever does can read and change all data; --tls-dir protects both ports`,
-    );
+    logger.warn(`${open} without TLS, and other machines can reach it; --tls-dir protects both ports`);
   }
 }
 
 /** Which ports other machines can reach without TLS; null: none. */
 function openToOthers({ http, peers }: PortPlans, tls: NodeTls): string | null {
-  const isOpen = ({ hosts }: ListenPlan): boolean => !hosts.every(isLocalName);
   const open = [
     ...(tls.http === null && isOpen(http) ? ['HTTP'] : []),
     ...(tls.peers === null && isOpen(peers) ? ['the port for members'] : []),
   ];
   return open.length === 0 ? null : `${open.join(' and ')} ${open.length === 1 ? 'is' : 'are'}`;
+}
+
+function isOpen({ hosts }: ListenPlan): boolean {
+  return !hosts.every(isLocalName);
 }
 
 async function listenFurther({ hosts, port }: ListenPlan, server: Parameters<typeof listenAlsoAt>[2]): Promise<void> {

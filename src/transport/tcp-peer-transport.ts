@@ -3,6 +3,7 @@ import type { OnApplicationShutdown } from '@nestjs/common';
 import { PeerTransport } from '../consensus/ports/peer-transport.port.js';
 import type { ForeignGreeting, LocalIdentity } from '../consensus/ports/peer-transport.port.js';
 import type { PeerMessage } from '../consensus/ports/member-messages.js';
+import { AllowedAddresses } from '../platform/network/allowed-addresses.js';
 import type { Configuration, InstanceId, NodeId } from '../raft/index.js';
 import { AcceptedLinks } from './links/accepted-links.js';
 import type { FrameSocket } from './links/frame-socket.js';
@@ -40,6 +41,7 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
     private readonly links: AcceptedLinks,
     private readonly server: PeerServer,
     private readonly stats: PeerStats,
+    private readonly addresses: AllowedAddresses,
   ) {
     super();
     links.observer = {
@@ -63,6 +65,7 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
 
   override updatePeers(configuration: Configuration): void {
     this.directory.update(configuration);
+    this.addresses.setMembers(configuration.members);
     this.dialMembers();
   }
 

@@ -74,6 +74,9 @@ function remedyOf({ code, status, message, details }: RaftdbError): string | und
   if (code === 'STORAGE_FULL' && 'limitBytes' in details) {
     return '`raftctl status` shows the quota usage. Reads and `raftctl del` still work, and writes resume once there is room.';
   }
+  if (code === 'FORBIDDEN' && 'address' in details) {
+    return undefined;
+  }
   return (status === null ? tlsRemedy(message) : null) ?? remedies[code];
 }
 

@@ -16,7 +16,7 @@ import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { emptyNodes, nameOf, nextStep } from './bootstrap-step.js';
 import type { BootstrapStep } from './bootstrap-step.js';
 import { firstCommands } from './first-commands.js';
-import { resolvePeers } from './resolve-peers.js';
+import { resolvePeers } from '../../platform/network/resolve-peers.js';
 
 /** The timeout for one response, and the mean delay between polls, in milliseconds. */
 const RESPONSE_TIMEOUT_MS = 2000;

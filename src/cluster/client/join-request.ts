@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { expiryText, logTimeIn, unknownExpiry } from '../../shared/protocol/expiry.js';
 import { joinedSchema } from '../dto/members.dto.js';
+import type { Joined } from '../dto/members.dto.js';
 import { forLog, parseBody, problemSchema, sendRequest } from './member-request.js';
 import type { MemberRequest, MemberResponse } from './member-request.js';
 
@@ -27,7 +28,7 @@ export interface JoiningNode {
 
 /** `refused` is permanent. A reason is one line for the log. */
 export type JoinOutcome =
-  | { readonly kind: 'joined'; readonly clusterId: string }
+  | ({ readonly kind: 'joined' } & Joined)
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'retry'; readonly reason: string };
 
@@ -77,7 +78,7 @@ function outcomeOf(response: MemberResponse): JoinOutcome {
     const joined = parseBody(joinedSchema, response);
     return joined === null
       ? { kind: 'retry', reason: 'it returned 200 without a list of members' }
-      : { kind: 'joined', clusterId: joined.clusterId };
+      : { kind: 'joined', ...joined };
   }
   const problem = parseBody(problemSchema, response);
   if (problem === null) {

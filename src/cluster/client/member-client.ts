@@ -6,7 +6,13 @@ import { certificateFault, isValidityFault } from '../../platform/tls/certificat
 import { NodeTls } from '../../platform/tls/node-tls.js';
 import { peerReportSchema } from '../dto/bootstrap.dto.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
-import { membershipViewSchema, memberStatusSchema, warningReportSchema } from '../dto/member-views.dto.js';
+import {
+  membershipViewSchema,
+  memberStatusSchema,
+  warningReportSchema,
+  withDataSchema,
+  withoutRootSchema,
+} from '../dto/member-views.dto.js';
 import type { MembershipView, MemberStatus, WarningReport } from '../dto/member-views.dto.js';
 import { unauthorizedClientsSchema } from '../dto/unauthorized-clients.dto.js';
 import { requestJoin } from './join-request.js';
@@ -92,6 +98,14 @@ export class MemberClient {
 
   status(address: string, options: OwnCall): Promise<MemberStatus | null> {
     return bodyOrNull(memberStatusSchema, this.get(address, '/status', options));
+  }
+
+  /** False also if the member does not tell. */
+  async hasDataWithoutRoot(address: string, options: OwnCall): Promise<boolean> {
+    return (
+      (await bodyOrNull(withoutRootSchema, this.get(address, '/rights', options))) !== null &&
+      (await bodyOrNull(withDataSchema, this.get(address, '/status', options))) !== null
+    );
   }
 
   async warningReport(address: string, options: OwnCall): Promise<WarningResponse> {

@@ -11,7 +11,14 @@ export const membershipViewSchema = z.object({
   leaderId: z.string().nullable(),
   commitIndex: z.int(),
   configurationIndex: z.int(),
-  members: z.array(z.object({ id: z.string(), instanceId: z.string(), httpAddr: z.string().optional() })),
+  members: z.array(
+    z.object({
+      id: z.string(),
+      instanceId: z.string(),
+      httpAddr: z.string().optional(),
+      raftAddr: z.string().optional(),
+    }),
+  ),
 });
 
 /** The part of a member's `GET /status` that is read. */
@@ -20,6 +27,10 @@ export const memberStatusSchema = z.object({
   raft: z.object({ commitIndex: z.int() }),
   log: z.object({ durableIndex: z.int(), durableTerm: z.int() }),
 });
+
+/** Match a member's `GET /rights` if its cluster has no root token, and its `GET /status` if the cluster has data. */
+export const withoutRootSchema = z.object({ hasRootToken: z.literal(false) });
+export const withDataSchema = z.object({ store: z.object({ revision: z.int().positive() }) });
 
 /** The warnings in a member's `GET /status`. A member that refuses this node's certificate for its validity still tells its time. */
 export const warningReportSchema = z.union([

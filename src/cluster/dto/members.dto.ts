@@ -78,7 +78,7 @@ export const levelSchema = z
   .meta({ id: 'FeatureLevel' });
 
 export type JoinBody = z.infer<typeof joinSchema>;
-type Joined = z.infer<typeof joinedSchema>;
+export type Joined = z.infer<typeof joinedSchema>;
 
 /** The members after a change. */
 export function joined({ clusterId, configuration }: MembershipOutcome): Joined {

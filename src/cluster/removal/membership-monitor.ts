@@ -6,6 +6,7 @@ import type { Exclusion, RaftStatus } from '../../consensus/reports/raft-status.
 import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
 import { Periodic } from '../../platform/lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
+import { AllowedAddresses } from '../../platform/network/allowed-addresses.js';
 import { MemberClient } from '../client/member-client.js';
 import type { MembershipView } from '../dto/member-views.dto.js';
 import { exclusionIn, leaderAddressIn } from './exclusion.js';
@@ -40,6 +41,7 @@ export class MembershipMonitor implements PeriodicTask {
     @Inject(SETTINGS) private readonly settings: Settings,
     private readonly client: MemberClient,
     private readonly lifecycle: NodeLifecycle,
+    private readonly addresses: AllowedAddresses,
   ) {}
 
   get intervalMs(): number {
@@ -111,8 +113,13 @@ export class MembershipMonitor implements PeriodicTask {
     return leader === null ? null : this.viewAt(leader, signal);
   }
 
-  private viewAt(target: string, signal: AbortSignal): Promise<MembershipView | null> {
-    return this.client.membershipView(target, { timeoutMs: this.settings.electionTimeoutMs, signal });
+  private async viewAt(target: string, signal: AbortSignal): Promise<MembershipView | null> {
+    const view = await this.client.membershipView(target, { timeoutMs: this.settings.electionTimeoutMs, signal });
+    const { clusterId, configurationIndex } = this.raft.status();
+    if (view?.clusterId === clusterId && view.configurationIndex > configurationIndex) {
+      this.addresses.addMembers(view.members);
+    }
+    return view;
   }
 
   private record(exclusion: Exclusion | null, before: RaftStatus): void {

@@ -63,13 +63,11 @@ export class AllowedHosts {
     const members = this.raft.status().configuration.members.map(({ httpAddr }) => httpAddr);
     const names = [haddr, ...members].map((address) => (parseBind(address)?.host ?? '').toLowerCase());
     // Whoever controls the DNS zone of a member's name could redirect that name too, so the whole zone is trusted.
-    const siblings = names.filter((each) => each.split('.').length > 2).map(parentOf);
-    return (
-      names.includes(name) ||
-      siblings.some((parent) => name.endsWith(parent)) ||
-      httpHosts.includes(name) ||
-      httpHosts.includes(`*${parentOf(name)}`)
-    );
+    const zones = [
+      ...names.filter((each) => each.split('.').length > 2),
+      ...httpHosts.filter((each) => each.startsWith('*')),
+    ];
+    return names.includes(name) || httpHosts.includes(name) || zones.some((each) => name.endsWith(parentOf(each)));
   }
 }
 

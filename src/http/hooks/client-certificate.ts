@@ -7,7 +7,7 @@ import type { ResponseSender } from '../responses/response-sender.js';
 import type { RequestHook } from './request-hook.js';
 
 /** The probes of Kubernetes present no certificate. */
-const exemptPaths = ['/livez', '/readyz'];
+export const probePaths: readonly string[] = ['/livez', '/readyz'];
 
 /** Refuses a request whose connection has no certificate from the client CA, and says why. */
 export function requireClientCertificate(sender: ResponseSender): RequestHook {
@@ -23,7 +23,7 @@ export function requireClientCertificate(sender: ResponseSender): RequestHook {
 
 function certificateProblem({ raw, routeOptions }: FastifyRequest): Problem | null {
   const { socket } = raw;
-  if ((socket instanceof TLSSocket && socket.authorized) || exemptPaths.includes(routeOptions.url ?? '')) {
+  if ((socket instanceof TLSSocket && socket.authorized) || probePaths.includes(routeOptions.url ?? '')) {
     return null;
   }
   const reason = socket instanceof TLSSocket ? faultOf(socket) : 'the connection is not secure';

@@ -7,7 +7,7 @@ export interface Resolver {
   readonly services: (name: string) => Promise<readonly { readonly name: string; readonly port: number }[]>;
 }
 
-const dns: Resolver = {
+export const systemResolver: Resolver = {
   addresses: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
   services: (name) => resolveSrv(name),
 };
@@ -28,7 +28,7 @@ export interface PeerAddress {
  */
 export async function resolvePeers(
   targets: readonly string[],
-  resolver: Resolver = dns,
+  resolver: Resolver = systemResolver,
 ): Promise<PeerAddress[] | null> {
   try {
     const services = await servicesOf(targets, resolver);

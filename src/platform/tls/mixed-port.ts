@@ -74,8 +74,8 @@ export class MixedPort {
         Object.assign(socket, { allowHalfOpen: false });
         this.server.emit('connection', socket);
       } else {
-        this.options.onPlain(socket);
-        socket.resume();
+        // The bytes flow only from the next tick on, so the new owner can still add its listener, or pause again.
+        this.options.onPlain(socket.resume());
       }
     });
   }

@@ -41,6 +41,7 @@ export class InMemoryNode {
   /** Opens a connection without a port. @returns The end of the client. */
   connect(): Duplex {
     const [client, server] = duplexPair();
+    Object.assign(server, { remoteAddress: '127.0.0.1' });
     client.once('close', () => server.destroy());
     server.once('close', () => client.destroy());
     this.app.getHttpServer().emit('connection', server);

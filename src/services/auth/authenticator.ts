@@ -3,7 +3,7 @@ import { SETTINGS } from '../../platform/config/config.module.js';
 import type { Settings } from '../../platform/config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import type { TokenTable } from '../../state-machine/index.js';
 import type { Caller, Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
@@ -11,7 +11,7 @@ import { timeRefusal } from '../context/time-refusal.js';
 import { Access, accessProblem } from './access.js';
 import { AuditLog } from './audit-log.js';
 import { isUnexpired } from '../../shared/protocol/stored-tokens.js';
-import { isSecretOf, joinId } from './credentials.js';
+import { joinId } from './credentials.js';
 import type { Credentials } from './credentials.js';
 import { FailedAttempts } from './failed-attempts.js';
 import { identifyClient } from './identify-client.js';
@@ -69,7 +69,7 @@ export class Authenticator {
     return this.store.peek().auth.tokens.required;
   }
 
-  /** Unlike {@link isRequired}, it is also true while a new cluster waits for its root token. */
+  /** Unlike {@link isRequired}, it is also true while the cluster waits for its root token. */
   get refusesAnonymous(): boolean {
     return this.isRequired || this.secrets.isRootAwaited(this.store);
   }
@@ -89,22 +89,40 @@ export class Authenticator {
     };
   }
 
-  /** Also true for the root token while the cluster has not got it yet: whoever founds the cluster looks at it. @throws Problem UNAUTHENTICATED. */
-  isNode({ id, secret }: Credentials): boolean {
-    const { rootDigest } = this.secrets;
-    if (id === rootTokenId && rootDigest !== null && !this.store.peek().auth.tokens.hasRoot) {
-      return isSecretOf(rootDigest, secret);
+  /** See {@link NodeSecrets.isOwn}. @throws Problem UNAUTHENTICATED. */
+  isNode(credentials: Credentials): boolean {
+    if (this.secrets.isOwn(credentials, this.store)) {
+      return true;
     }
-    if (id !== joinId || this.secrets.isJoinSecret(secret)) {
-      return id === joinId;
-    }
-    if (this.secrets.isRootAwaited(this.store) || this.store.peek().auth.tokens.required) {
+    if (credentials.id === joinId && this.refusesAnonymous) {
       throw new Problem(
         'UNAUTHENTICATED',
         'The nodes have different secrets. Start all with the same --root-token-file, or the same --join-token-file.',
       );
     }
     return false;
+  }
+
+  /** Whether these are the credentials of a node or of a valid token, as far as this node knows. */
+  isValid(credentials: Credentials | null): boolean {
+    return (
+      credentials !== null &&
+      (this.secrets.isOwn(credentials, this.store) ||
+        this.access.validClient({ client: identifyClient(credentials, this.store) }) !== null)
+    );
+  }
+
+  /**
+   * For a caller that is refused unless it has a valid token or tokens are required. A node that lags may not know either yet.
+   *
+   * @throws Problem TOO_MANY_REQUESTS; ConsensusError.
+   */
+  async admitsAfterCatchingUp(credentials: Credentials | null, address: string): Promise<boolean> {
+    await this.inform();
+    if (credentials !== null && !this.isRequired && !this.isValid(credentials)) {
+      await this.askLeader(address);
+    }
+    return this.isRequired || this.isValid(credentials);
   }
 
   /** @throws Problem UNAUTHENTICATED, FORBIDDEN, TOO_MANY_REQUESTS; ConsensusError. */
@@ -186,7 +204,7 @@ export class Authenticator {
     }
     await this.catchUp();
     if (this.secrets.isRootAwaited(this.store)) {
-      throw new StartingError('the new cluster has not stored its root token yet');
+      throw new StartingError('the cluster has not stored its root token yet');
     }
     this.isInformed = true;
   }

@@ -3,7 +3,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { ForeignGreeting, LocalIdentity } from '../../consensus/ports/peer-transport.port.js';
 import type { NodeId } from '../../raft/index.js';
 import type { FrameSocket, LinkEnd, LinkOwner, LinkSetup } from './frame-socket.js';
-import { acceptorHandshake } from './handshake.js';
+import { acceptorHandshake, strangerHandshake } from './handshake.js';
 import { versionsAt } from '../wire/hello.js';
 import type { ChannelKind, Hello } from '../wire/hello.js';
 import { PeerStats } from './peer-stats.js';
@@ -28,7 +28,7 @@ export class AcceptedLinks implements LinkOwner {
   private isClosed = false;
   /** In the order of their arrival. */
   private readonly strangers = new Set<FrameSocket>();
-  /** Connections that are not secure yet, by their addresses. */
+  /** Connections that wait for TLS or for a lookup of their address, by their addresses. */
   private readonly held = new Map<string, Socket>();
   private readonly peers = new Map<NodeId, FrameSocket[]>();
   private readonly log = new ThrottledLogger(new Logger('PeerTransport'), performance);
@@ -39,13 +39,14 @@ export class AcceptedLinks implements LinkOwner {
   ) {}
 
   /** Options of a new connection. */
-  setup(): LinkSetup {
-    const handshake = acceptorHandshake(
+  setup(isAllowed: boolean): LinkSetup {
+    const greeting = acceptorHandshake(
       () => ({ own: this.identity, versions: versionsAt(this.requiredLevel) }),
       (greeting) => {
         this.observer?.foreignGreeting(greeting);
       },
     );
+    const handshake = isAllowed ? greeting : strangerHandshake;
     return { role: 'accepted', handshake, owner: this, stats: this.stats, options: this.options };
   }
 
@@ -81,7 +82,7 @@ export class AcceptedLinks implements LinkOwner {
     return true;
   }
 
-  /** Counts a connection until it is {@link release}d: it is to become secure first. */
+  /** Counts a connection until it is {@link release}d: it is to become secure, or to be looked up, first. */
   hold(socket: Socket): void {
     const name = nameOf(socket);
     this.held.set(name, socket);
@@ -165,7 +166,8 @@ export class AcceptedLinks implements LinkOwner {
       const name = end.from === null ? '' : ` (node ${printable(end.from)})`;
       // Members dial a node that joins or starts before it knows that it belongs to them.
       const level = end.reason === 'noCluster' ? 'log' : 'warn';
-      this.log.sometimes(level, end.reason, `${from}${name} was refused: ${end.reason}`);
+      const advice = end.reason === 'publicAddress' ? '; if it is a member, add its address to --accept-networks' : '';
+      this.log.sometimes(level, end.reason, `${from}${name} was refused: ${end.reason}${advice}`);
     }
   }
 }

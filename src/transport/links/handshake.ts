@@ -90,6 +90,9 @@ export function acceptorHandshake(
   };
 }
 
+/** The side that was dialled from an address that it does not serve. Nothing that a stranger sends has an effect. */
+export const strangerHandshake: Handshake = { opening: () => null, judge: () => refusal('publicAddress', null) };
+
 function judgeGreeting(
   { own, versions }: { readonly own: LocalIdentity; readonly versions: ProtocolVersions },
   hello: Hello,

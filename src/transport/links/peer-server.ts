@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { MetadataScanner } from '@nestjs/core';
 import { ServerTCP } from '@nestjs/microservices';
@@ -6,6 +7,7 @@ import type { PatternMetadata } from '@nestjs/microservices';
 import { ListenerMetadataExplorer } from '@nestjs/microservices/listener-metadata-explorer.js';
 import { assert } from '../../shared/lib/assert.js';
 import type { PeerMessage } from '../../consensus/ports/member-messages.js';
+import { AllowedAddresses } from '../../platform/network/allowed-addresses.js';
 import { isNamed } from '../../platform/tls/certificate-names.js';
 import { MixedPort } from '../../platform/tls/mixed-port.js';
 import { AcceptedLinks } from './accepted-links.js';
@@ -33,8 +35,10 @@ export class PeerServer extends ServerTCP {
   constructor(
     @Inject(TRANSPORT_OPTIONS) options: TransportOptions,
     private readonly links: AcceptedLinks,
+    private readonly addresses: AllowedAddresses,
   ) {
-    super({ host: options.bindHost, port: options.bindPort, socketClass: frameSocketClass(() => links.setup()) });
+    const socketClass = frameSocketClass((socket) => links.setup(socket instanceof TLSSocket || addresses.has(socket)));
+    super({ host: options.bindHost, port: options.bindPort, socketClass });
     this.secure = options.tls && this.securePort(options.tls, options.helloTimeoutMs);
   }
 
@@ -63,11 +67,27 @@ export class PeerServer extends ServerTCP {
     }
     this.trackOpenSocket(socket);
     if (this.secure === null) {
-      this.attach(socket);
+      this.attachPlain(socket);
     } else {
       this.links.hold(socket);
       this.secure.take(socket);
     }
+  }
+
+  /** The handshake refuses an address that is still not allowed after the lookup. */
+  private attachPlain(socket: Socket): void {
+    if (this.addresses.has(socket)) {
+      this.attach(socket);
+      return;
+    }
+    this.links.hold(socket);
+    socket.on('error', () => socket.destroy());
+    socket.pause();
+    void this.addresses.lookUp(socket).then(() => {
+      if (!socket.destroyed) {
+        this.attach(socket.resume());
+      }
+    });
   }
 
   private attach(socket: Socket): void {
@@ -133,7 +153,7 @@ export class PeerServer extends ServerTCP {
       },
       onPlain: (socket) => {
         if (takesPlain) {
-          this.attach(socket);
+          this.attachPlain(socket);
         } else {
           refuse(socket, 'it does not use TLS');
         }

@@ -6,6 +6,7 @@
  * - `foreignCluster`: the two belong to different clusters.
  * - `otherNode`: the address leads to a node of another name.
  * - `otherInstance`: the receiver's disk is not the one that the sender knows, so it was wiped or replaced.
+ * - `publicAddress`: the sender has no certificate, and its address is not one of the `AllowedAddresses`.
  */
 export const refusalReasons = [
   'protocolVersion',
@@ -13,6 +14,7 @@ export const refusalReasons = [
   'foreignCluster',
   'otherNode',
   'otherInstance',
+  'publicAddress',
 ] as const satisfies readonly string[];
 
 export type RefusalReason = (typeof refusalReasons)[number];
@@ -47,4 +49,5 @@ export const refusalTexts: Readonly<Record<RefusalReason, string>> = {
   foreignCluster: 'it belongs to another cluster',
   otherNode: 'its address leads to a node of another name',
   otherInstance: 'its data are not those that the cluster admitted: the disk was wiped or replaced',
+  publicAddress: 'it refuses the public address of this node: use TLS, or add that address to its --accept-networks',
 };

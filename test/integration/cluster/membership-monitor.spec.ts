@@ -11,6 +11,7 @@ import type { Exclusion } from '../../../src/consensus/reports/raft-status.js';
 import { LifecycleModule } from '../../../src/platform/lifecycle/lifecycle.module.js';
 import { NodeLifecycle } from '../../../src/platform/lifecycle/node-lifecycle.js';
 import { TaskRunner } from '../../../src/platform/lifecycle/task-runner.js';
+import { AllowedAddresses } from '../../../src/platform/network/allowed-addresses.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
 import { MemberClient } from '../../../src/cluster/client/member-client.js';
@@ -95,6 +96,7 @@ beforeEach(async () => {
       options as unknown as Settings,
       MemberClient.plain,
       lifecycle,
+      new AllowedAddresses({ acceptNetworks: [], join: [] }),
     );
   const providers = [{ provide: MembershipMonitor, inject: [NodeLifecycle], useFactory }];
   app = await Test.createTestingModule({ imports: [LifecycleModule], providers }).compile();

@@ -4,6 +4,8 @@ import type { LoggerService } from '@nestjs/common';
 import type { INestApplication } from '@nestjs/common';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
+import { SETTINGS } from '../../../src/platform/config/config.module.js';
+import { NetworkModule } from '../../../src/platform/network/network.module.js';
 import { MetricsModule } from '../../../src/platform/metrics/metrics.module.js';
 import { PeerTransport } from '../../../src/consensus/ports/peer-transport.port.js';
 import type { ForeignGreeting } from '../../../src/consensus/ports/peer-transport.port.js';
@@ -79,7 +81,11 @@ export class TestPeer {
   ): Promise<TestPeer> {
     const { logger, instanceId = `${id}-disk`, ...changes } = options;
     const module = TransportModule.register({ ...testOptions, ...changes });
-    const compiled = await Test.createTestingModule({ imports: [MetricsModule, module] })
+    const network = {
+      module: NetworkModule,
+      providers: [{ provide: SETTINGS, useValue: { acceptNetworks: [], join: [] } }],
+    };
+    const compiled = await Test.createTestingModule({ imports: [MetricsModule, network, module] })
       .setLogger(logger)
       .compile();
     const app = compiled.createNestApplication(new FastifyAdapter());

@@ -17,6 +17,7 @@ import { setUpExplorer } from '../../../src/http/openapi/openapi.js';
 import { LifecycleModule } from '../../../src/platform/lifecycle/lifecycle.module.js';
 import { TaskRunner } from '../../../src/platform/lifecycle/task-runner.js';
 import { MetricsModule } from '../../../src/platform/metrics/metrics.module.js';
+import { NetworkModule } from '../../../src/platform/network/network.module.js';
 import { Scheduler } from '../../../src/consensus/ports/scheduler.port.js';
 import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
 import { ValidationModule } from '../../../src/services/validation/validation.module.js';
@@ -140,6 +141,13 @@ function rootModule(settings: Settings, raft: SingleNodeRaft, store: KeyValueSto
   };
   return {
     module: TestedModule,
-    imports: [surroundings, LifecycleModule, MetricsModule, ValidationModule.register(inlineEngine()), HttpModule],
+    imports: [
+      surroundings,
+      LifecycleModule,
+      MetricsModule,
+      NetworkModule,
+      ValidationModule.register(inlineEngine()),
+      HttpModule,
+    ],
   };
 }

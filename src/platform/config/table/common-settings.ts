@@ -32,7 +32,7 @@ export const commonSettings = {
     raftBind: {
       kind: 'bind',
       default: null,
-      help: 'Where the node listens for the other members, if not on the address of --raddr. Without TLS, anyone who can reach this port can act as a member.',
+      help: 'Where the node listens for the other members, if not on the address of --raddr. Without TLS, anyone in a private network who can reach this port can act as a member.',
     },
   },
   'Joining a cluster': {
@@ -92,7 +92,19 @@ export const commonSettings = {
       kind: 'text',
       form: 'secretFile',
       default: null,
-      help: 'File that contains a secret of 32 characters or more. The token "root.SECRET" has all permissions. A new cluster requires tokens from the start, an existing one after PUT /rights. Use the same file on every node.',
+      help: 'File that contains a secret of 32 characters or more. The token "root.SECRET" has all permissions. A new cluster requires tokens from the start, and one with data needs --token-mode. Use the same file on every node.',
+    },
+    tokenMode: {
+      kind: 'choice',
+      choices: ['refuse', 'accept', 'require'],
+      default: 'refuse',
+      help: 'What to do if --root-token-file would give a cluster with data its first root token. refuse: do not start. accept: serve callers without a token until "raftctl token require". require: refuse them at once. A cluster that has a root token keeps its setting.',
+    },
+    acceptNetworks: {
+      kind: 'list',
+      form: 'networks',
+      default: [],
+      help: 'Public networks that may use this node without a token or certificate. Private addresses and those of the members, of --join and of the hosts file always may, until the cluster requires tokens.',
     },
   },
   Storage: {

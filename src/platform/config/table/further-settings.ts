@@ -54,7 +54,7 @@ export const furtherSettings = {
       kind: 'choice',
       choices: ['require', 'accept'],
       default: 'require',
-      help: 'Whether the other members must use TLS. accept: also allow unencrypted connections in both directions. Use it only while a cluster migrates to TLS: anyone who can reach the port can act as a member.',
+      help: 'Whether the other members must use TLS. accept: also allow unencrypted connections in both directions. Anyone in a private network who can reach the port can then act as a member, without a token. Use it while a cluster migrates to TLS, or to run with tokens but without TLS where the network protects the port.',
     },
     tlsCert: {
       kind: 'text',
@@ -105,7 +105,7 @@ export const furtherSettings = {
       kind: 'text',
       form: 'issuers',
       default: null,
-      help: 'Issuers whose JWTs are credentials (docs/operations/jwts.md). Use the same on every node.',
+      help: 'Issuers whose JWTs are credentials (docs/operations/jwts.md). They need a root token or join token. Use the same on every node.',
     },
     auditFile: {
       kind: 'text',
@@ -130,7 +130,7 @@ export const furtherSettings = {
       kind: 'list',
       form: 'names',
       default: [],
-      help: 'Host names, besides those of the members, under which browsers reach this node without a token. In *.example.com, * matches one label.',
+      help: 'Host names, besides those of the members, under which browsers reach this node without a token. *.example.com matches all names that end in .example.com.',
     },
     corsOrigins: {
       kind: 'list',

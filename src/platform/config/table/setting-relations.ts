@@ -101,7 +101,7 @@ export function boundOf({ times, isAbove }: Relation): string {
 }
 
 /** Secrets travel in a header. Short ones can be guessed. */
-function checkSecrets({ rootTokenFile, joinTokenFile, rootTokenReset }: Settings): void {
+function checkSecrets({ rootTokenFile, joinTokenFile, rootTokenReset, tokenMode, jwtIssuers }: Settings): void {
   const given = { '--root-token-file': rootTokenFile, '--join-token-file': joinTokenFile };
   const [wrong] =
     Object.entries(given).find(([, secret]) => secret !== null && !/^[\x21-\x7e]{32,512}$/.test(secret)) ?? [];
@@ -112,6 +112,12 @@ function checkSecrets({ rootTokenFile, joinTokenFile, rootTokenReset }: Settings
   }
   if (rootTokenReset && rootTokenFile === null) {
     throw new SettingsError('--root-token-reset takes the new root token from a file: add --root-token-file');
+  }
+  if (tokenMode === 'require' && rootTokenFile === null) {
+    throw new SettingsError('--token-mode require protects nothing without a root token: add --root-token-file');
+  }
+  if (jwtIssuers !== null && (rootTokenFile ?? joinTokenFile) === null) {
+    throw new SettingsError('--jwt-issuers protects nothing without a root token: add --root-token-file');
   }
 }
 

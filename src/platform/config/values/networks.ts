@@ -1,6 +1,6 @@
-import { isIP, SocketAddress } from 'node:net';
+import { BlockList, isIP, SocketAddress } from 'node:net';
 
-export interface Network {
+interface Network {
   readonly address: string;
   readonly prefixBits: number;
   readonly family: 'ipv4' | 'ipv6';
@@ -10,6 +10,15 @@ export interface Network {
 export function parseNetworks(text: string): readonly string[] | undefined {
   const entries = text.split(',').map((entry) => entry.trim());
   return entries.every((entry) => networkOf(entry) !== null) ? entries : undefined;
+}
+
+/** A test whether an IP address is in one of these networks. */
+export function networkTest(networks: readonly string[]): (address: string) => boolean {
+  const list = new BlockList();
+  for (const { address, prefixBits, family } of networks.flatMap((text) => networkOf(text) ?? [])) {
+    list.addSubnet(address, prefixBits, family);
+  }
+  return (address) => list.check(address, address.includes(':') ? 'ipv6' : 'ipv4');
 }
 
 /** Parses `10.0.0.0/8` or a single address; null for anything else. */
