@@ -3,6 +3,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { Periodic } from '../../platform/lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
+import { isRevoked } from '../../shared/rules/revoked-token.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { WarningService } from './warning.service.js';
 
@@ -23,7 +24,12 @@ export class ExpiredTokenSweeper implements PeriodicTask {
 
   async run(signal: AbortSignal): Promise<void> {
     const beforeMs = Date.now();
-    const isDue = this.raft.leaderTime !== null && this.store.peek().auth.tokens.longEnded(beforeMs).length > 0;
+    const isDue =
+      this.raft.leaderTime !== null &&
+      this.store
+        .peek()
+        .auth.tokens.longEnded(beforeMs)
+        .some((token) => !isRevoked(token));
     if (isDue && (await this.warnings.isClockConfirmed(signal))) {
       // The clock may have been set during the comparison.
       const command = { kind: 'rights', step: 'expire', nowMs: Math.min(beforeMs, Date.now()) } as const;

@@ -10,6 +10,7 @@ import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
 import { Access, accessProblem } from './access.js';
 import { AuditLog } from './audit-log.js';
+import { BoundTokens } from './bound-tokens.js';
 import { isUnexpired } from '../../shared/protocol/stored-tokens.js';
 import { joinId } from './credentials.js';
 import type { Credentials } from './credentials.js';
@@ -175,7 +176,8 @@ export class Authenticator {
     }
     const { client } = caller;
     const problem =
-      (client === null ? jwtProblem(credentials) : this.expiryProblem(client)) ?? accessProblem(refusal, client);
+      (client === null ? jwtProblem(credentials, this.store.peek().auth.tokens) : this.expiryProblem(client)) ??
+      accessProblem(refusal, client);
     if (isWrite) {
       this.audit.record(caller, { action: caller.operation, on: {}, outcome: problem.code });
     }
@@ -211,10 +213,17 @@ export class Authenticator {
 }
 
 /** Why a JWT has no token; null for other credentials. */
-function jwtProblem(credentials: Credentials | null): Problem | null {
+function jwtProblem(credentials: Credentials | null, tokens: TokenTable): Problem | null {
   const jwt = credentials?.jwt ?? null;
   if (jwt === null || jwt instanceof Problem) {
     return jwt;
+  }
+  const [ended] = BoundTokens.of(tokens).boundTo({ issuer: jwt.issuer, subject: jwt.subject });
+  if (ended !== undefined) {
+    return new Problem(
+      'UNAUTHENTICATED',
+      `The JWT is valid, but the token ${ended.id} of its subject ${JSON.stringify(jwt.subject)} was revoked or has expired. An admin can bind a new token, or remove the binding with "raftctl token revoke ${ended.id} --unbind", after which its groups apply. Nothing was changed.`,
+    );
   }
   const detail = `The JWT is valid, but no token is bound to its subject ${JSON.stringify(jwt.subject)} of the issuer ${jwt.issuer}, ${groupsText(jwt.groups)}. Nothing was changed.`;
   return new Problem('UNAUTHENTICATED', detail);

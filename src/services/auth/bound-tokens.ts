@@ -29,13 +29,13 @@ export class BoundTokens {
     return index;
   }
 
-  /** Of the unexpired tokens for its subject, or else for its groups, the first by name. */
+  /** The first unexpired token by name of its subject. Only a subject without any token, even a revoked one, gets one of a group. */
   find(identity: Identity): Token | undefined {
     let tokens = this.byIdentity.get(identity);
     if (tokens === undefined) {
       const { issuer, subject, groups } = identity;
-      const ofGroups = groups.flatMap((group) => this.boundTo({ issuer, group }));
-      tokens = [...this.boundTo({ issuer, subject }), ...ofGroups].sort(byPrecedence);
+      const own = this.boundTo({ issuer, subject });
+      tokens = own.length > 0 ? own : groups.flatMap((group) => this.boundTo({ issuer, group })).sort(byPrecedence);
       this.byIdentity.set(identity, tokens);
     }
     return tokens.find(isUnexpired);
@@ -43,11 +43,11 @@ export class BoundTokens {
 
   /** Whether a subject, given by its {@link identityName}, has a token of its own that takes precedence over this one. */
   isSuperseded({ id }: Token, name: string): boolean {
-    const own = this.byBinding.get(name)?.find(isUnexpired);
-    return own !== undefined && own.id !== id;
+    const own = this.byBinding.get(name);
+    return own !== undefined && own.find(isUnexpired)?.id !== id;
   }
 
-  private boundTo(binding: Binding): Token[] {
+  boundTo(binding: Binding): Token[] {
     return this.byBinding.get(bindingKey(binding)) ?? [];
   }
 }

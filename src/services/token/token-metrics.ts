@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { Metrics, tokenSeriesMax } from '../../platform/metrics/metrics.js';
+import { isRevoked } from '../../shared/rules/revoked-token.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { Token } from '../../state-machine/index.js';
 
@@ -9,7 +10,10 @@ export class TokenMetrics {
   constructor(metrics: Metrics, store: KeyValueStore) {
     metrics.onScrape(() => {
       metrics.tokenExpiry.reset();
-      for (const [token, endsMs] of nextExpiries([...store.peek().auth.tokens.all()], Date.now())) {
+      for (const [token, endsMs] of nextExpiries(
+        [...store.peek().auth.tokens.all()].filter((each) => !isRevoked(each)),
+        Date.now(),
+      )) {
         metrics.tokenExpiry.set({ token }, endsMs / 1000);
       }
     });

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { CreatedToken, TokenInfo, TokenList } from '../../shared/protocol/tokens.js';
-import { KeyValueStore, tokensMax } from '../../state-machine/index.js';
+import { KeyValueStore, tokensMax, unbindLevel } from '../../state-machine/index.js';
 import type { Binding, AuthCommand, AuthRefusal, Token } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import { digestOf } from '../auth/credentials.js';
@@ -13,6 +13,7 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { levelMin } from '../../shared/rules/minimum-level.js';
+import { isRevoked } from '../../shared/rules/revoked-token.js';
 import { JwtVerifier } from '../jwt/jwt-verifier.js';
 import { tokenInfo } from '../../shared/protocol/stored-tokens.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';
@@ -77,7 +78,8 @@ export class TokenService {
     await this.barrier.wait(context, freshness);
     // The token may have ended during the wait.
     this.access.requireTokenAdmin(context);
-    return { tokens: [...this.store.peek().auth.tokens.all()].map(tokenInfo) };
+    const listed = (token: Token): TokenInfo => ({ ...tokenInfo(token), ...(isRevoked(token) && { revoked: true }) });
+    return { tokens: Array.from(this.store.peek().auth.tokens.all(), listed) };
   }
 
   /** The caller's own token. */
@@ -108,6 +110,16 @@ export class TokenService {
 
   revoke(context: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
     return this.change(context, { kind: 'rights', step: 'remove', id }, retries);
+  }
+
+  /** Deletes a token even if it is the last one of its subject. Below {@link unbindLevel}, every revocation does. */
+  async unbind(context: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
+    await this.barrier.catchUp(context.deadline);
+    await this.change(
+      context,
+      { kind: 'rights', step: this.store.level < unbindLevel ? 'remove' : 'unbind', id },
+      retries,
+    );
   }
 
   /** Sets whether every request needs a token. */
@@ -205,11 +217,14 @@ function refusal(reason: AuthRefusal): Problem {
         'Start the nodes with --root-token-file first: without a root token nobody could change permissions. Nothing was changed.',
       );
     case 'unknown':
-      return new Problem('NOT_FOUND', 'No token has this id. GET /token lists all.');
+      return new Problem('NOT_FOUND', 'No token has this id, or it is revoked. GET /token lists all.');
     case 'root':
       return new Problem('FORBIDDEN', 'The root token comes from a file: --root-token-reset replaces it.');
     case 'full':
-      return new Problem('INVALID_PARAMETER', `There are ${tokensMax} tokens. Revoke unused ones.`);
+      return new Problem(
+        'INVALID_PARAMETER',
+        `There are ${tokensMax} tokens. Revoke unused ones, and unbind revoked subjects.`,
+      );
     case 'taken':
       return new Problem('CONFLICT', 'A token with this id exists. Nothing was changed.');
   }

@@ -17,6 +17,8 @@ export interface TokenInfo {
   readonly ends: string | null;
   /** Only for a token that has no secret. */
   readonly binding?: TokenBinding | undefined;
+  /** Only for the revoked token of a subject, which remains so that the subject does not get the token of a group. */
+  readonly revoked?: true;
   /** Only from `/token/self` for a JWT: `ISSUER:SUBJECT`, as history and audit name it. */
   readonly identity?: string;
   /** Only from `/token/self`, and only if the cluster also serves clients without a token. */

@@ -54,6 +54,7 @@ const tokenPriorities: StepPriorities<AuthCommand> = {
   // An admin must be able to stop a client that fills the table.
   change: 'exemptFromExpiryLevel',
   remove: 'release',
+  unbind: 'release',
   require: 'ordinary',
   expire: 'ordinary',
 };

@@ -1,4 +1,5 @@
 import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
+import { isRevoked } from '../../shared/rules/revoked-token.js';
 import type { Actor, CommandEnvelope } from '../commands/commands.js';
 import {
   checkedRenewalLevel,
@@ -6,6 +7,7 @@ import {
   ownerlessLeaseLevel,
   authLevel,
   strictRenewalLevel,
+  unbindLevel,
 } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import { joinPermissions, requiredPermissions } from '../commands/required-permissions.js';
@@ -70,7 +72,7 @@ export class Auth {
 
   /** Tells what an actor may do, for the duration of one command. Null if it has no token. */
   permissionsOf(actor: Actor | undefined): ((need: RequiredPermission) => boolean) | null {
-    const token = actor && this.table.findActor(actor.tokenId);
+    const token = this.tokenOf(actor);
     if (token === undefined) {
       return null;
     }
@@ -86,7 +88,7 @@ export class Auth {
   }
 
   isReadOnly(actor: Actor | undefined): boolean {
-    const token = this.table.required ? actor && this.table.findActor(actor.tokenId) : undefined;
+    const token = this.table.required ? this.tokenOf(actor) : undefined;
     return token?.rules.every(({ access }) => access === 'read') === true;
   }
 
@@ -119,7 +121,7 @@ export class Auth {
   /** What a lease records when this actor is granted it, or renews it. */
   rulesHashOf(actor: Actor | undefined): number {
     const isChecked = this.table.required && this.context.level >= checkedRenewalLevel;
-    const token = isChecked ? actor && this.table.findActor(actor.tokenId) : undefined;
+    const token = isChecked ? this.tokenOf(actor) : undefined;
     return token === undefined ? 0 : RuleIndex.of(token.rules).hash;
   }
 
@@ -140,7 +142,7 @@ export class Auth {
   /** Changes of tokens have no revision. */
   apply(mutation: Mutation, command: AuthCommand): ResultOf<AuthCommand> {
     const { revision } = this.features.keyspace;
-    const changed = changeTokens(this.table, command, revision);
+    const changed = changeTokens(this.table, command, { revision, level: this.context.level });
     if (typeof changed === 'string') {
       return { kind: 'rightsRefused', reason: changed };
     }
@@ -176,6 +178,11 @@ export class Auth {
   /** @throws MalformedBytesError. */
   loadToken(page: ByteReader): void {
     this.table = this.table.with(readToken(page));
+  }
+
+  private tokenOf(actor: Actor | undefined): Token | undefined {
+    const token = actor && this.table.findActor(actor.tokenId);
+    return token !== undefined && isRevoked(token) && this.context.level >= unbindLevel ? undefined : token;
   }
 
   /** Adds the permissions for the keys that a command deletes or prolongs through their lease. */

@@ -6,7 +6,7 @@ import type { Access, Binding, AuthCommand, Rule, Token } from './auth-commands.
 import { requireValid } from './value-codec.js';
 import { isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
 
-export const authStepBytes = { root: 1, create: 2, change: 3, remove: 4, require: 5, expire: 6 } as const;
+export const authStepBytes = { root: 1, create: 2, change: 3, remove: 4, require: 5, expire: 6, unbind: 7 } as const;
 const accessBytes = { read: 1, write: 2, admin: 3 } as const;
 const scopeBytes = { key: 1, prefix: 2 } as const;
 
@@ -19,7 +19,7 @@ const digestForm = /^[0-9a-f]{64}$/;
  * - root: digest text, replaces u8;
  * - create: a token as {@link writeToken} encodes it;
  * - change: id text, rules;
- * - remove: id text;
+ * - remove and unbind: id text;
  * - require: required u8;
  * - expire: nowMs u53.
  */
@@ -36,6 +36,7 @@ export function writeAuthCommand(writer: ByteWriter, command: AuthCommand): void
       writeRules(writer.text(command.id), command.rules);
       return;
     case 'remove':
+    case 'unbind':
       writer.text(command.id);
       return;
     case 'require':
@@ -58,6 +59,8 @@ export function readAuthCommand(reader: ByteReader): AuthCommand {
       return { kind: 'rights', step: 'change', id: readTokenId(reader), rules: readRules(reader) };
     case authStepBytes.remove:
       return { kind: 'rights', step: 'remove', id: readTokenId(reader) };
+    case authStepBytes.unbind:
+      return { kind: 'rights', step: 'unbind', id: readTokenId(reader) };
     case authStepBytes.require:
       return { kind: 'rights', step: 'require', required: reader.flag() };
     case authStepBytes.expire:

@@ -62,16 +62,17 @@ export const endedTokenKeptMs = 24 * 3_600_000;
  *   written to, it also enables authentication. Proposed internally by nodes.
  * - `create`: adds a token. Its id must be unused.
  * - `change`: replaces the rules of a token.
- * - `remove`: deletes a token.
+ * - `remove`: deletes a token. From `unbindLevel` on, the last one of a subject stays as a revoked one.
+ * - `unbind`: deletes a token in any case. Requires `unbindLevel`.
  * - `require`: sets whether every request requires a token.
- * - `expire`: deletes tokens that expired {@link endedTokenKeptMs} before the wall-clock time `nowMs`. Proposed
+ * - `expire`: removes tokens that expired {@link endedTokenKeptMs} before the wall-clock time `nowMs`. Proposed
  *   internally by leaders.
  */
 export type AuthCommand = { readonly kind: 'rights' } & (
   | { readonly step: 'root'; readonly digest: string; readonly replaces: boolean }
   | { readonly step: 'create'; readonly token: Token }
   | { readonly step: 'change'; readonly id: string; readonly rules: readonly Rule[] }
-  | { readonly step: 'remove'; readonly id: string }
+  | { readonly step: 'remove' | 'unbind'; readonly id: string }
   | { readonly step: 'require'; readonly required: boolean }
   | { readonly step: 'expire'; readonly nowMs: number }
 );

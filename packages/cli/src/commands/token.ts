@@ -61,11 +61,12 @@ export function addTokenCommands(program: Command): void {
   token
     .command('revoke <id>')
     .aliases(['delete', 'rm'])
-    .description('revoke a token')
+    .description('revoke a token; the subject of a bound one stays locked out')
+    .option('--unbind', 'also remove the binding of a subject, after which its groups apply')
     .action(
-      withClient(async ({ client, output }, given = '') => {
+      withClient<{ readonly unbind?: true }>(async ({ client, output, options }, given = '') => {
         const id = idOf(given);
-        const ended = await client.request('DELETE', `/token/${id}`);
+        const ended = await client.request('DELETE', `/token/${id}${options.unbind ? '?unbind=true' : ''}`);
         await output.result(ended, () => `Revoked ${id}`);
       }),
     );

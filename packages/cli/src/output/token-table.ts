@@ -9,9 +9,12 @@ export function tokenTable(tokens: readonly TokenInfo[]): ReturnType<typeof tabl
     'EXPIRES',
     ...(tokens.some(({ binding }) => binding) ? ['BOUND TO'] : []),
   ];
-  const rows = tokens.map(({ id, name, rules, ends, binding }) => {
+  const rows = tokens.map(({ id, name, rules, ends, binding, revoked }) => {
     const bound = binding && `${binding.issuer} ${'group' in binding ? `group ${binding.group}` : binding.subject}`;
-    return [id, name, rules.map(ruleText).join(', '), ends, bound ?? null].slice(0, columns.length);
+    return [id, name, rules.map(ruleText).join(', '), revoked ? 'revoked' : ends, bound ?? null].slice(
+      0,
+      columns.length,
+    );
   });
   return tableOf(columns, rows);
 }

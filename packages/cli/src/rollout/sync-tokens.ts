@@ -14,7 +14,9 @@ export async function syncTokens(
 ): Promise<void> {
   const { tokens } = await client.request<TokenList>('GET', '/token?level=consistent');
   const managed = tokens.filter(({ name, binding }) => binding !== undefined && name.startsWith(managedPrefix));
-  const kept = wanted.map(({ binding }) => managed.find((token) => isDeepStrictEqual(token.binding, binding)));
+  const kept = wanted.map(({ binding }) =>
+    managed.find((token) => !token.revoked && isDeepStrictEqual(token.binding, binding)),
+  );
   const errors: unknown[] = [];
   // An entry that the nodes refuse must not keep others from losing their access.
   const apply = (line: string, change: Promise<unknown>): Promise<unknown> =>
@@ -33,7 +35,7 @@ export async function syncTokens(
   }
   // Last, so that a client whose entry is replaced by another has no gap.
   for (const { id, name } of managed.filter((token) => !kept.includes(token))) {
-    await apply(`Revoked ${name}`, client.request('DELETE', `/token/${id}`));
+    await apply(`Revoked ${name}`, client.request('DELETE', `/token/${id}?unbind=true`));
   }
   if (errors.length > 0) {
     throw errors[0];

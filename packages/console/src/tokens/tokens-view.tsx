@@ -32,8 +32,10 @@ const columns = {
       ))}
     </ul>
   ),
-  Expires: ({ ends }: TokenInfo): VNode | string =>
-    ends === null ? (
+  Expires: ({ ends, revoked }: TokenInfo): VNode | string =>
+    revoked ? (
+      <span class="badge critical">revoked</span>
+    ) : ends === null ? (
       'Never'
     ) : (
       <>
@@ -74,7 +76,8 @@ function AllTokens(): VNode {
         class="link danger"
         dialog={(close) => <RevokeDialog token={token} onRevoked={poll.refresh} onClose={close} />}
       >
-        Revoke<span class="visually-hidden"> {token.name}</span>
+        {token.revoked ? 'Unbind' : 'Revoke'}
+        <span class="visually-hidden"> {token.name}</span>
       </DialogButton>
     );
   return (
@@ -146,10 +149,22 @@ function RevokeDialog({
   const { client, identity } = useSession();
   const idempotencyKey = useIdempotencyKey(token.id);
   const run = async (): Promise<void> => {
-    await client.request('DELETE', `/token/${encodeURIComponent(token.id)}`, { idempotencyKey });
+    await client.request('DELETE', `/token/${encodeURIComponent(token.id)}${token.revoked ? '?unbind=true' : ''}`, {
+      idempotencyKey,
+    });
     onClose();
     await onRevoked();
   };
+  if (token.revoked) {
+    return (
+      <Dialog title="Unbind subject" submit={{ label: 'Unbind subject', isDestructive: true, run }} onClose={onClose}>
+        <p>
+          The subject of <strong>{token.name}</strong> is locked out. Without this binding, it gets the permissions of
+          its groups.
+        </p>
+      </Dialog>
+    );
+  }
   return (
     <Dialog title="Revoke token" submit={{ label: 'Revoke token', isDestructive: true, run }} onClose={onClose}>
       <p>

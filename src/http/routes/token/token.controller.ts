@@ -12,6 +12,7 @@ import { TokenService } from '../../../services/token/token.service.js';
 import { retriesOf } from './retries.js';
 import {
   HttpResponse,
+  ApiOption,
   ApiRequestId,
   jsonResponse,
   ParsedRequest,
@@ -124,13 +125,22 @@ export class TokenController {
     return jsonResponse(await this.tokens.restore(request, token, this.retriesOf(request, `/token/${id}`)));
   }
 
-  @ApiAuthChange({ summary: 'Revoke a token', response: revokedTokenSchema })
+  @ApiAuthChange({
+    summary: 'Revoke a token',
+    description:
+      'The last token of a subject stays in the list as revoked, so that the subject does not get the token of a group.',
+    response: revokedTokenSchema,
+  })
+  @ApiOption('unbind', 'Also remove the binding of a subject, after which its groups apply.')
   @ApiTokenId()
   @Delete('token/:id')
   @RoutePolicy({ access: 'tokenAdmin' })
   async revokeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const id = this.tokens.idOf(given);
-    await this.tokens.revoke(request, id, this.retriesOf(request, `/token/${id}`));
+    const retries = this.retriesOf(request, `/token/${id}`);
+    await (request.query.flag('unbind')
+      ? this.tokens.unbind(request, id, retries)
+      : this.tokens.revoke(request, id, retries));
     return jsonResponse({ id });
   }
 

@@ -118,6 +118,10 @@ export const tokenSchema = z
     rules: z.array(ruleSchema),
     ends: z.iso.datetime().nullable().meta({ description: 'Expiry time. Null if the token never expires.' }),
     binding: bindingSchema.optional(),
+    revoked: z
+      .boolean()
+      .optional()
+      .meta({ description: 'True if it remains only to keep its subject locked out, and otherwise omitted.' }),
     identity: z.string().optional().meta({ description: 'From `/token/self` for a JWT: `ISSUER:SUBJECT`.' }),
     tokensRequired: z
       .boolean()

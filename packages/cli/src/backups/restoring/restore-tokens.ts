@@ -2,6 +2,7 @@ import { byPrecedence, isUnexpired, tokenInfo } from '../../../../../src/shared/
 import type { StoredToken } from '../../../../../src/shared/protocol/stored-tokens.js';
 import type { TokenBinding, TokenList } from '../../../../../src/shared/protocol/tokens.js';
 import { rootTokenId } from '../../../../../src/backup-format/backup-file.js';
+import { isOfSubject, isRevoked } from '../../../../../src/shared/rules/revoked-token.js';
 import { hasCode } from '../../../../client/src/index.js';
 import { messageOf } from '../../../../client/src/message-of.js';
 import type { Context } from '../../command.js';
@@ -39,7 +40,8 @@ export async function planTokens(
     if (ids.has(id)) {
       return alreadyExists;
     }
-    if (!isUnexpired({ endsMs })) {
+    // Without its expired or revoked token, a subject would get that of its group.
+    if (!isUnexpired({ endsMs }) && !isOfSubject({ binding })) {
       return 'it has expired';
     }
     return binding !== undefined && bindings.has(bindingKey(binding)) ? 'another token has its binding' : null;
@@ -52,7 +54,9 @@ export async function planTokens(
     output.note(`Skipping the token ${name} (${id}): ${why}.`);
   }
   if (missing.length > 0) {
-    output.note(await tokenTable(missing.map(tokenInfo)));
+    output.note(
+      await tokenTable(missing.map((token) => ({ ...tokenInfo(token), ...(isRevoked(token) && { revoked: true }) }))),
+    );
     output.note('These tokens come back, even if they were revoked after the backup.');
   }
   return { missing, skipped };
