@@ -18,7 +18,7 @@ import type { BackupContents, Token } from '../state-machine/index.js';
  *   keys       in byte order, each key text, value text, createRevision u53, modRevision u53, version u53
  */
 
-/** Versions of the form above: a store at level 0 has the first, any other the second, and one with tokens the third. A reader refuses a newer one. */
+/** Versions of the form above: a store at level 0 has the first, any other the second, and one with tokens, or of a cluster that requires them, the third. A reader refuses a newer one. */
 export const backupFormats = { plain: 1, levelled: 2, withTokens: 3 } as const;
 
 /** The token that a backup leaves out. */
@@ -43,14 +43,16 @@ export interface BackupHeader {
   readonly level: number;
   /** For people: milliseconds since 1970 by the clock of the node that made it. */
   readonly createdMs: number;
+  /** False also for a backup without tokens from before version 0.9.0. */
+  readonly requiresTokens: boolean;
   /** Null if the backup was made without tokens. */
-  readonly tokens: { readonly areRequired: boolean; readonly count: number } | null;
+  readonly tokenCount: number | null;
 }
 
 export interface BackupTokens {
   readonly areRequired: boolean;
-  /** Without the root token. */
-  readonly all: readonly Token[];
+  /** Without the root token. Null if the backup is made without tokens. */
+  readonly all: readonly Token[] | null;
 }
 
 /** Recognizes a file that age has encrypted by its first {@link preambleBytes}. */
@@ -63,24 +65,24 @@ export function ageEncodingOf(start: Uint8Array): 'binary' | 'armored' | null {
 export async function* backupPieces(
   origin: Pick<BackupHeader, 'clusterId' | 'createdMs'>,
   { revision, level, keyCount, blocks, schemas }: BackupContents,
-  tokens?: BackupTokens,
+  tokens: BackupTokens = { areRequired: false, all: null },
 ): AsyncGenerator<Uint8Array, void> {
   const hash = createHash('sha256');
   const pass = (bytes: Uint8Array): Uint8Array => {
     hash.update(bytes);
     return bytes;
   };
-  const format = tokens !== undefined ? 'withTokens' : level > 0 ? 'levelled' : 'plain';
+  const format = tokens.all !== null || tokens.areRequired ? 'withTokens' : level > 0 ? 'levelled' : 'plain';
   yield pass(Uint8Array.of(...backupMagic, backupFormats[format]));
   const header = new ByteWriter().text(origin.clusterId).u53(revision).u53(keyCount).u53(origin.createdMs);
   if (format !== 'plain') {
-    header.u53(Math.min(level, tokens === undefined ? backupLevelMax : tokenBackupLevel));
+    header.u53(Math.min(level, tokens.all === null ? backupLevelMax : tokenBackupLevel));
   }
-  if (tokens !== undefined) {
-    header.u8(Number(tokens.areRequired)).u32(tokens.all.length);
+  if (format === 'withTokens') {
+    header.u8(Number(tokens.areRequired)).u32(tokens.all?.length ?? 0);
   }
   yield pass(framed(header.finish()));
-  for (const token of tokens?.all ?? []) {
+  for (const token of tokens.all ?? []) {
     const writer = new ByteWriter();
     writeToken(writer, token);
     yield pass(framed(writer.finish()));

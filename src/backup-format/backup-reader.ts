@@ -10,6 +10,7 @@ import {
   restorableOf,
   restorableSchemas,
   schemaLevel,
+  tokenBackupLevel,
   tokensMax,
 } from '../state-machine/index.js';
 import type { Schema, Token } from '../state-machine/index.js';
@@ -144,7 +145,7 @@ export class BackupReader {
   private takeBlock(block: Uint8Array): Uint8Array | null {
     if (this.found === null) {
       this.found = readHeader(new ByteReader(block), this.version);
-      this.tokensLeft = this.found.tokens?.count ?? 0;
+      this.tokensLeft = this.found.tokenCount ?? 0;
       return null;
     }
     if (this.tokensLeft > 0) {
@@ -213,12 +214,14 @@ function readHeader(reader: ByteReader, version: number): BackupHeader {
     keyCount: reader.u53(),
     createdMs: reader.u53(),
     level: version === backupFormats.plain ? 0 : reader.u53(),
-    tokens: version === backupFormats.withTokens ? { areRequired: reader.flag(), count: reader.u32() } : null,
   };
+  const [requiresTokens, count] = version === backupFormats.withTokens ? [reader.flag(), reader.u32()] : [false, 0];
   reader.end();
   requireThat(header.level <= levelMax, `it is of level ${header.level}, this program reads up to ${levelMax}`);
-  requireThat((header.tokens?.count ?? 0) <= tokensMax, `it has more than ${tokensMax} tokens`);
-  return header;
+  requireThat(count <= tokensMax, `it has more than ${tokensMax} tokens`);
+  // The level tells a backup of a cluster that has no tokens from one that leaves them out.
+  const hasTokens = version === backupFormats.withTokens && (count > 0 || header.level >= tokenBackupLevel);
+  return { ...header, requiresTokens, tokenCount: hasTokens ? count : null };
 }
 
 function requireThat(condition: boolean, problem: string): asserts condition {

@@ -10,6 +10,10 @@ const ours: readonly (readonly [theirs: string, ours: string])[] = [
   ['the TLS option "ca"', 'the file for --cacert'],
   ['the TLS option "cert"', 'the file for --cert'],
   ['the TLS option "key"', 'the file for --key'],
+  [
+    'Use "raftctl backup --recipient", or send "Raftdb-Allow: plain" (allowPlain in the client)',
+    'Add --recipient, or --allow-plain',
+  ],
   ['with level=stale', 'with --level stale'],
   ['Send a token that is valid, as "Authorization: Bearer ID.SECRET".', 'The cluster requires a valid token.'],
   [' The root token is "root." followed by the secret in the root token file.', ''],

@@ -26,6 +26,8 @@ const anything: Check = [() => true, ''];
 /** What each option takes, whichever method it is for. */
 const checks = {
   after: text,
+  allowOpen: yesOrNo,
+  allowPlain: yesOrNo,
   attemptMs: positive,
   attempts: count,
   before: revision,

@@ -1,3 +1,4 @@
+import { allowHeader } from '../../../src/shared/protocol/backups.js';
 import type { Erased, Holder, Restored } from '../../../src/shared/protocol/answers.js';
 import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/shared/protocol/schemas.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
@@ -185,11 +186,15 @@ export interface BackupOptions extends CallOptions, Pick<ReadOptions, 'level'> {
    * backup.
    */
   readonly tokens?: boolean | undefined;
+  /** Backs up an encrypted store, which otherwise fails with `CONFLICT`, because the bytes are not encrypted. `tokens` implies it. */
+  readonly allowPlain?: boolean | undefined;
 }
 
 export interface RestoreOptions extends RetryOptions {
   /** How far the revision rises at least, above that of the store and of the backup. Default: 1,000,000,000. */
   readonly bumpRevision?: number | undefined;
+  /** Restores the backup of a cluster that required tokens into one that does not, which otherwise fails with `CONFLICT`. */
+  readonly allowOpen?: boolean | undefined;
 }
 
 /**
@@ -589,13 +594,14 @@ export class RaftdbClient extends Reader {
    * transfer may make no progress, not its total time. With the level `stale`, it returns what one node has, even
    * without a leader.
    */
-  async backup({ level, tokens, ...options }: BackupOptions = {}): Promise<Backup> {
-    checkOptions('backup', { level, tokens, ...options }, ['level', 'tokens', ...callNames]);
+  async backup({ level, tokens, allowPlain, ...options }: BackupOptions = {}): Promise<Backup> {
+    checkOptions('backup', { level, tokens, allowPlain, ...options }, ['level', 'tokens', 'allowPlain', ...callNames]);
     this.requireRoot('backup');
     const call = {
       kind: 'download',
       method: 'GET',
       path: `/backup${queryOf({ level, tokens: tokens === true || undefined })}`,
+      headers: allowPlain === true ? { [allowHeader]: 'plain' } : undefined,
       ...options,
     } as const;
     const stream = await this.requester.open(call, options.timeoutMs ?? this.requester.timeoutMs);
@@ -614,14 +620,20 @@ export class RaftdbClient extends Reader {
    */
   async restore(
     open: () => AsyncIterable<Uint8Array>,
-    { bumpRevision, ...options }: RestoreOptions = {},
+    { bumpRevision, allowOpen, ...options }: RestoreOptions = {},
   ): Promise<Restored> {
-    checkOptions('restore', { bumpRevision, ...options }, [...callNames, 'idempotencyKey', 'bumpRevision']);
+    checkOptions('restore', { bumpRevision, allowOpen, ...options }, [
+      ...callNames,
+      'idempotencyKey',
+      'bumpRevision',
+      'allowOpen',
+    ]);
     this.requireRoot('restore');
     const call = {
       kind: 'upload',
       method: 'POST',
       path: `/restore${queryOf({ 'bump-revision': bumpRevision })}`,
+      headers: allowOpen === true ? { [allowHeader]: 'open' } : undefined,
       body: open,
       ...options,
     } as const;

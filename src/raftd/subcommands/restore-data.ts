@@ -38,10 +38,10 @@ const progressMs = 1000;
 export async function restoreData(request: RestoreRequest, settings: Settings): Promise<void> {
   await runOffline('Restore', settings, async (logger) => {
     const { store, steps } = await readBackup(request, settings);
-    if (steps.tokens?.areRequired === true && settings.rootTokenFile === null) {
+    if (steps.header?.requiresTokens === true && settings.rootTokenFile === null && !request.allowsOpen) {
       throw new StorageError(
         'UNUSABLE',
-        'the backup is of a cluster that required tokens: add --root-token-file; nothing was changed',
+        'the backup is of a cluster that required tokens: add --root-token-file, or --allow-open; nothing was changed',
       );
     }
     for (const data of securingCommands(settings.rootTokenFile)) {
@@ -54,7 +54,7 @@ export async function restoreData(request: RestoreRequest, settings: Settings): 
     if (settings.rootTokenFile === null) {
       logger.warn('anyone can read and write these keys, unless the node has --root-token-file at its first start');
     }
-    if ((steps.tokens?.count ?? 0) > 0) {
+    if ((steps.header?.tokenCount ?? 0) > 0) {
       logger.warn('the tokens of the backup are not restored yet: run `raftctl restore --tokens-only` after the start');
     }
     logger.log(`the new cluster is ${clusterId}: start the node with the same flags, and let others join it`);

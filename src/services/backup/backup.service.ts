@@ -5,13 +5,13 @@ import { Access, accessProblem } from '../auth/access.js';
 import { AuditLog } from '../auth/audit-log.js';
 import { RevocationMonitor } from '../auth/revocation-monitor.js';
 import { backupPieces } from '../../backup-format/backup-file.js';
-import type { BackupTokens } from '../../backup-format/backup-file.js';
 import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { MemoryGuard } from '../quota/memory-guard.js';
 import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
+import type { Token } from '../../state-machine/index.js';
 
 /** Each backup keeps the state of its revision in memory. */
 const backupsMax = 2;
@@ -22,6 +22,8 @@ const idleMsMax = 60_000;
 export interface BackupOptions {
   readonly freshness: Freshness;
   readonly hasTokens: boolean;
+  /** Whether an encrypted store may give its values in plain text. `hasTokens` implies it, since such a backup must be encrypted. */
+  readonly allowsPlain: boolean;
   /** Whether the client has authenticated with a session cookie. */
   readonly isSession: boolean;
   /** Whether only the revision and the cluster id are wanted. */
@@ -53,14 +55,23 @@ export class BackupService {
   /** @throws Problem, ConsensusError. */
   async backup(
     context: RequestContext,
-    { freshness, hasTokens, isSession, isMetadataOnly }: BackupOptions,
+    { freshness, hasTokens, allowsPlain, isSession, isMetadataOnly }: BackupOptions,
   ): Promise<Backup> {
     await this.barrier.wait(context, freshness);
     this.access.require(context, [{ access: 'admin' }]);
+    if (typeof this.raft.protection?.encryptionKey === 'string' && !(allowsPlain || hasTokens || isMetadataOnly)) {
+      throw new Problem(
+        'CONFLICT',
+        'The store is encrypted, and this backup would not be. Use "raftctl backup --recipient", or send "Raftdb-Allow: plain" (allowPlain in the client).',
+      );
+    }
     if (this.runningCount >= backupsMax) {
       throw new Problem('OVERLOADED', `${backupsMax} backups are in progress on this node. Retry later.`);
     }
-    const tokens = hasTokens ? this.exportTokens(context, isSession) : undefined;
+    const tokens = {
+      areRequired: this.store.peek().auth.tokens.required,
+      all: hasTokens ? this.exportTokens(context, isSession) : null,
+    };
     const contents = this.store.backup();
     const clusterId = this.raft.status().clusterId ?? '';
     const { revision } = contents;
@@ -82,15 +93,14 @@ export class BackupService {
   }
 
   /** A digest yields the session cookie of its token, so one cookie must not be enough to get all the others. */
-  private exportTokens(context: RequestContext, isSession: boolean): BackupTokens {
+  private exportTokens(context: RequestContext, isSession: boolean): readonly Token[] {
     this.access.requireTokenAdmin(context);
     if (isSession) {
       throw new Problem('FORBIDDEN', 'A session cookie cannot back up tokens. Send an admin token.');
     }
-    const { tokens } = this.store.peek().auth;
-    const all = [...tokens.all()].filter(({ id }) => id !== rootTokenId);
+    const all = [...this.store.peek().auth.tokens.all()].filter(({ id }) => id !== rootTokenId);
     this.audit.record(context, { action: 'token backup', on: { count: all.length }, outcome: 'done' });
-    return { areRequired: tokens.required, all };
+    return all;
   }
 
   /** The backup counts as running until it is sent, or its client stops reading. */

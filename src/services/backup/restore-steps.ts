@@ -49,14 +49,9 @@ export class RestoreSteps {
     return this.reader.usedBytes;
   }
 
-  /** Of how many; null before the header was read. */
-  get keyTotal(): number | null {
-    return this.reader.header?.keyCount ?? null;
-  }
-
-  /** What the header says about tokens. No step restores them. */
-  get tokens(): BackupHeader['tokens'] {
-    return this.reader.header?.tokens ?? null;
+  /** Null before it was read. No step restores the tokens that it counts. */
+  get header(): BackupHeader | null {
+    return this.reader.header;
   }
 
   /** Whether any step was given out. */

@@ -25,6 +25,7 @@ import { encodeFor, Gateway } from '../gateway/gateway.js';
 import type { Handlers, Proposal } from '../gateway/gateway.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { QuotaService } from '../quota/quota.service.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import type { Idempotency, RestoreCommand, Result } from '../../state-machine/index.js';
 
 /** How long a step is retried while the cluster has no leader, in milliseconds. */
@@ -50,6 +51,8 @@ export interface RestoreOptions {
   readonly body: Readable;
   /** Added to the revision. */
   readonly bump: number;
+  /** Whether the backup of a cluster that required tokens may go into one that does not. */
+  readonly allowsOpen: boolean;
   /**
    * Identifies retries of this restore by the digest of its backup; null if the client has sent no idempotency key.
    *
@@ -76,6 +79,7 @@ export class RestoreService {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
     private readonly gateway: Gateway,
     private readonly audit: AuditLog,
     private readonly revocationMonitor: RevocationMonitor,
@@ -146,12 +150,14 @@ export class RestoreService {
     let stopped: StagingEnd | null = null;
     let shownMs = performance.now();
     for await (const piece of this.bodyPieces(context, body)) {
-      for (const step of steps.add(piece)) {
+      const completed = [...steps.add(piece)];
+      await this.requireProtection(steps, upload);
+      for (const step of completed) {
         stopped ??= await this.stage(context, step, lookup);
       }
       if (performance.now() - shownMs > progressMs) {
         shownMs = performance.now();
-        this.logger.log(`restoring: ${steps.keyCount} of ${steps.keyTotal ?? 0} keys`);
+        this.logger.log(`restoring: ${steps.keyCount} of ${steps.header?.keyCount ?? 0} keys`);
       }
     }
     for (const step of steps.end()) {
@@ -165,6 +171,20 @@ export class RestoreService {
       stopped ??= await this.stage(context, step, lookup);
     }
     throw new Error('a restore ends with its commit');
+  }
+
+  /** Asks the leader before it refuses, since this node may lag. @throws Problem CONFLICT. */
+  private async requireProtection({ header }: RestoreSteps, { allowsOpen }: Upload): Promise<void> {
+    if (header?.requiresTokens !== true || allowsOpen || this.store.peek().auth.tokens.required) {
+      return;
+    }
+    await this.raft.read('consistent', { timeoutMs: this.settings.requestTimeoutMs });
+    if (!this.store.peek().auth.tokens.required) {
+      throw new Problem(
+        'CONFLICT',
+        'The backup is of a cluster that required tokens, but anybody could read it in this one. Require tokens first, or send "Raftdb-Allow: open" (allowOpen in the client). Nothing was changed.',
+      );
+    }
   }
 
   /**

@@ -33,7 +33,7 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   NOT_FOUND: { title: 'Not found' },
   METHOD_NOT_ALLOWED: { title: 'Method not allowed' },
   REQUEST_TIMEOUT: { title: 'Request timeout' },
-  CONFLICT: { title: 'Membership conflict' },
+  CONFLICT: { title: 'Conflict with the state of the cluster' },
   LOCKED: { title: 'Lock held by another client' },
   NO_ROOT_TOKEN: { title: 'No root token configured' },
   CHANGE_IN_PROGRESS: { title: 'Membership change in progress', retryAfter: [1] },

@@ -50,8 +50,8 @@ export class Summarizer {
   }
 
   private readable(): Summary {
-    const { clusterId = '', revision = 0, tokens } = this.reader.header ?? {};
-    return { kind: 'readable', clusterId, revision, hasData: this.hasData, hasTokens: (tokens?.count ?? 0) > 0 };
+    const { clusterId = '', revision = 0, tokenCount } = this.reader.header ?? {};
+    return { kind: 'readable', clusterId, revision, hasData: this.hasData, hasTokens: (tokenCount ?? 0) > 0 };
   }
 
   private attempt<Result>(parse: () => Result): Result | Summary {

@@ -18,6 +18,7 @@ export function addBackupCommands(program: Command): void {
   addS3Options(program.command('backup <location>'))
     .description('back up all keys to a file, a directory or S3; - is standard output')
     .option('--recipient <key>', 'encrypt to this age public key, and include the tokens; can be repeated', collect)
+    .option('--allow-plain', 'back up an encrypted store without --recipient')
     .option('--keep <count>', 'afterwards, delete all but this many backups of this cluster in the series', wholeNumber)
     .option('--force', 'save even if that replaces or supersedes an encrypted backup, or data that this cluster lacks')
     .addOption(levelOption())

@@ -1,12 +1,13 @@
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { hasCode } from 'raftdb-client';
 import type { Cluster } from 'raftdb-client';
 import { formatBytes } from '../lib/format.js';
 import { saveFile } from '../lib/save-file.js';
 import { useSession } from '../session/session.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
-import { Select } from '../ui/fields.js';
+import { Checkbox, Select } from '../ui/fields.js';
 import { Notice } from '../ui/notice.js';
 import { collectBackup } from './collect-backup.js';
 
@@ -35,6 +36,8 @@ export function TransferDialog({ cluster, onClose }: ClusterDialogProps): VNode 
 export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
   const { client } = useSession();
   const [receivedBytes, setReceivedBytes] = useState(0);
+  const [isEncrypted, setIsEncrypted] = useState(false);
+  const [allowPlain, setAllowPlain] = useState(false);
   const closing = useMemo(() => new AbortController(), []);
   useEffect(
     () => () => {
@@ -44,7 +47,12 @@ export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
   );
   const level = cluster.leaderId === null ? 'stale' : 'consistent';
   const run = async (): Promise<void> => {
-    const { revision, bytes } = await client.backup({ level, signal: closing.signal });
+    const { revision, bytes } = await client
+      .backup({ level, allowPlain, signal: closing.signal })
+      .catch((error: unknown) => {
+        setIsEncrypted((was) => was || hasCode(error, 'CONFLICT'));
+        throw error;
+      });
     saveFile(await collectBackup(bytes, setReceivedBytes), `raftdb-${revision}.backup`);
     onClose();
   };
@@ -54,6 +62,11 @@ export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
         The file holds all keys at one revision, unencrypted, and no tokens. Restore it with{' '}
         <code>raftctl restore</code>.
       </p>
+      {isEncrypted && (
+        <Checkbox checked={allowPlain} onChecked={setAllowPlain}>
+          Download the encrypted store in plain text
+        </Checkbox>
+      )}
       {level === 'stale' && (
         <Notice tone="warning" title="There is no leader">
           The backup holds what {cluster.nodeId} has, which may lack the latest writes.

@@ -6,6 +6,7 @@ import {
   ApiIdempotency,
   ApiJsonResponse,
   ApiOption,
+  ApiOptionalHeader,
   ApiProblems,
   ApiRedirect,
   ApiTimeout,
@@ -49,6 +50,11 @@ export function ApiBackup(): MethodDecorator {
         default: false,
       },
     ),
+    ApiOptionalHeader(
+      'Raftdb-Allow',
+      '`plain`: back up an encrypted store, although the file is not encrypted. `tokens=true` implies it.',
+      { type: 'string', enum: ['plain'] },
+    ),
     ApiTimeout(),
     ApiRedirect(),
     ApiResponse({
@@ -65,7 +71,7 @@ export function ApiBackup(): MethodDecorator {
       },
       content: { 'application/octet-stream': { schema: schemaRef(backupSchema) } },
     }),
-    ApiProblems([...waitingProblems, 'INVALID_LEVEL']),
+    ApiProblems([...waitingProblems, 'INVALID_LEVEL', 'CONFLICT']),
   );
 }
 
@@ -92,6 +98,11 @@ export function ApiRestore(): MethodDecorator {
         maximum: revisionBumpMax,
         default: revisionBump,
       },
+    ),
+    ApiOptionalHeader(
+      'Raftdb-Allow',
+      '`open`: restore the backup of a cluster that required tokens into one that does not.',
+      { type: 'string', enum: ['open'] },
     ),
     ApiIdempotency('A retry with the same key and backup is applied once.'),
     ApiJsonResponse('Restored.', restoredSchema),

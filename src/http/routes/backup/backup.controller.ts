@@ -4,6 +4,7 @@ import { ApiTags } from '@nestjs/swagger';
 import type { FastifyRequest } from 'fastify';
 import { SETTINGS } from '../../../platform/config/config.module.js';
 import type { Settings } from '../../../platform/config/table/settings.js';
+import { allowHeader } from '../../../shared/protocol/backups.js';
 import { revisionBump, revisionBumpMax } from '../../../shared/rules/revision-bump.js';
 import { BackupService } from '../../../services/backup/backup.service.js';
 import { RestoreService } from '../../../services/backup/restore.service.js';
@@ -41,6 +42,7 @@ export class BackupController {
       const { revision, clusterId, body } = await this.backups.backup(request, {
         freshness,
         hasTokens: request.query.flag('tokens'),
+        allowsPlain: allows(request, 'plain'),
         isSession: credentialsOf(request)?.isCookie === true,
         isMetadataOnly: request.method === 'HEAD',
       });
@@ -65,9 +67,14 @@ export class BackupController {
     const restored = await this.restores.restore(request, {
       body: body instanceof Readable ? body : Readable.from([]),
       bump: query.integer('bump-revision', { min: 1, max: revisionBumpMax }) ?? revisionBump,
+      allowsOpen: allows(request, 'open'),
       idempotencyOf: (digest) =>
         idempotencyOf({ method, query, headers, elapsedMs: request.elapsedMs, body: digest }, write),
     });
     return jsonResponse(restored);
   }
+}
+
+function allows({ headers }: ApiRequest, risk: 'plain' | 'open'): boolean {
+  return String(headers[allowHeader]).toLowerCase() === risk;
 }

@@ -7,7 +7,7 @@ const WIDTH = 90;
 const INDENT = ' '.repeat(6);
 
 const usage = `Usage: raftd [flags] DATA_DIR
-       raftd restore FILE [--bump-revision N] [flags] DATA_DIR
+       raftd restore FILE [--bump-revision N] [--allow-open] [flags] DATA_DIR
        raftd recover --keep NAME=HOST:PORT,... [--bump-revision N] [flags] DATA_DIR
        raftd certs --hosts HOST,... DIR
 

@@ -9,6 +9,8 @@ export interface RestoreRequest {
   readonly file: string;
   /** The revision of the new data is this much above that of the backup. At least 1. */
   readonly bump: number;
+  /** Whether the backup of a cluster that required tokens needs no root token. */
+  readonly allowsOpen: boolean;
 }
 
 /** A member of a cluster after `raftd recover`. */
@@ -56,8 +58,9 @@ export function readRestore([command, file, ...flags]: readonly string[]): Comma
   if (file === undefined || file.startsWith('-')) {
     throw new SettingsError('restore takes the file of a backup first: raftd restore FILE --id NAME DATA_DIR');
   }
-  const { bump, rest } = takeBump(flags);
-  return { request: { file, bump }, args: rest };
+  const others = flags.filter((flag) => !/^--?allow-open$/.test(flag));
+  const { bump, rest } = takeBump(others);
+  return { request: { file, bump, allowsOpen: others.length < flags.length }, args: rest };
 }
 
 /**

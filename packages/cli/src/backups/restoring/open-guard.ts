@@ -10,13 +10,13 @@ const warningTimeoutMs = 5000;
 export async function refuseOpenCluster({ client, interruption }: Context<unknown>): Promise<void> {
   if (!(await requiresTokens(client, { signal: interruption() }))) {
     throw new CommandFailure(
-      'The backup is of a cluster that required tokens, but anybody could read it in this one. Start the nodes with --root-token-file and run `raftctl token require`, or add --allow-open. Nothing was changed.',
+      'The backup is of a cluster that required tokens, but anybody could read it in this one. Start the nodes with --root-token-file and --token-mode require, or run `raftctl token require` if they have a root token. To accept that, add --allow-open. Nothing was changed.',
       exitCodes.refused,
     );
   }
 }
 
-/** A plain backup does not say whether its cluster required tokens. This never fails, because the restore has succeeded. */
+/** A plain backup from before version 0.9.0 does not say whether its cluster required tokens. This never fails, because the restore has succeeded. */
 export async function warnIfOpen({ client, output }: Context<unknown>): Promise<void> {
   if ((await requiresTokens(client, { timeoutMs: warningTimeoutMs }).catch(() => undefined)) === false) {
     output.note(openClusterWarning);

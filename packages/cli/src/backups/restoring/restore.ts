@@ -12,7 +12,6 @@ import type { S3Flags } from '../s3-client.js';
 import { StoredBackup } from './stored-backup.js';
 
 export interface RestoreFlags extends S3Flags, RestoreAllFlags, FolderFlags {
-  readonly allowOpen?: boolean;
   readonly identityFile?: readonly string[];
 }
 

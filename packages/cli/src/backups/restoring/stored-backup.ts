@@ -34,12 +34,12 @@ export class StoredBackup {
   /**
    * Reads only the start, so the checksum does not cover the result yet.
    *
-   * @returns Null for a backup without tokens, and for one that does not parse: a node may know a newer format.
+   * @returns Null for a backup that does not parse: a node may know a newer format.
    */
   async readTokens(): Promise<BackupTokens | null> {
     const all: StoredToken[] = [];
     const reader = new BackupReader({ onToken: (token) => all.push(token) });
-    const isComplete = (): boolean => reader.header !== null && all.length === (reader.header.tokens?.count ?? 0);
+    const isComplete = (): boolean => reader.header !== null && all.length === (reader.header.tokenCount ?? 0);
     const replay = await lookAhead(this.plaintext(this.store.read(this.stored.name)), (chunk) => {
       try {
         Array.from(reader.add(chunk));
@@ -55,8 +55,10 @@ export class StoredBackup {
     } else {
       await replay.close();
     }
-    const tokens = reader.header?.tokens;
-    return tokens && isComplete() ? { areRequired: tokens.areRequired, all } : null;
+    const { header } = reader;
+    return header && isComplete()
+      ? { areRequired: header.requiresTokens, all: header.tokenCount === null ? null : all }
+      : null;
   }
 
   /** The plaintext, from the beginning each time. @param wasSent - Tells whether a node has already received all of it. */

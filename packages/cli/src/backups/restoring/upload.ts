@@ -3,7 +3,7 @@ import type { RestoreOptions } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import type { StoredBackup } from './stored-backup.js';
 
-export type UploadFlags = Pick<RestoreOptions, 'idempotencyKey' | 'bumpRevision'>;
+export type UploadFlags = Pick<RestoreOptions, 'idempotencyKey' | 'bumpRevision' | 'allowOpen'>;
 
 /**
  * Sends a backup to a node, which verifies it before it replaces any key. A read error ends the request with its own message. The client
@@ -34,9 +34,9 @@ export function upload(
       await chunks.return();
     }
   }
-  const { idempotencyKey, bumpRevision } = options;
+  const { idempotencyKey, bumpRevision, allowOpen } = options;
   const signal = AbortSignal.any([interruption(), reading.signal]);
-  return client.restore(open, { signal, idempotencyKey, bumpRevision }).catch((error: unknown) => {
+  return client.restore(open, { signal, idempotencyKey, bumpRevision, allowOpen }).catch((error: unknown) => {
     // After Ctrl-C, no error is printed.
     if (signal.aborted && !reading.signal.aborted) {
       output.note(wasSent ? 'The restore may have happened.' : 'Nothing was changed.');

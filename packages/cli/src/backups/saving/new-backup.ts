@@ -7,6 +7,7 @@ import type { Summarizer } from '../summary.js';
 
 export interface NewBackupFlags extends Pick<ReadOptions, 'level'> {
   readonly recipient?: readonly [string, ...string[]];
+  readonly allowPlain?: boolean;
 }
 
 /** Only a backup that will be encrypted has tokens. */
@@ -16,8 +17,8 @@ export async function requestBackup({
   options,
   interruption,
 }: Context<NewBackupFlags>): Promise<Backup> {
-  const call = { level: options.level, signal: interruption() };
   const tokens = options.recipient !== undefined;
+  const call = { level: options.level, signal: interruption(), allowPlain: tokens || options.allowPlain };
   try {
     return await client.backup({ ...call, tokens });
   } catch (error) {
