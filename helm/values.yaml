@@ -92,8 +92,10 @@ clientLimits:
   # Addresses or CIDR ranges of proxies, such as the Ingress controller, whose `X-Forwarded-For` names the client.
   trustedProxies: []
 
-# Requires TLS and tokens, and accepts service account tokens. Generates what `tls` and `tokens` do not name.
-secure: false
+# Requires TLS and tokens, and accepts service account tokens. Generates what `tls` and `tokens` do not name. `auto`
+# is `true`, but refuses to upgrade a release that is not secure. With `false`, every pod can read and change all data,
+# unless you set `tls` and `tokens`.
+secure: auto
 
 # With `secure`, who may use which prefixes, as `- { serviceAccount: shop, write: [shop/], read: [flags/] }`. An entry
 # can have a `namespace`, `admin: true`, or an `issuer` with a `subject` or `group` in place of the service account.
@@ -109,8 +111,8 @@ tls:
   # Name of the secret that `secure` or `certificate` creates for the nodes. Empty: `FULLNAME-tls`, or
   # `FULLNAME-node-tls` if `secure` creates it and `ingress.tls` uses that name.
   secretName: ''
-  # `require`, or `accept` to allow plaintext too while migrating. With `accept`, the Ingress, the Gateway,
-  # Prometheus and backups use HTTP.
+  # `require`, or `accept` to allow plaintext and clients without a token while migrating. `tokens` without TLS need it
+  # too. With `accept`, the Ingress, the Gateway, Prometheus and backups use HTTP.
   mode: require
   certificate:
     # Creates a cert-manager Certificate for all nodes and enables TLS.
@@ -121,7 +123,7 @@ tls:
     issuerKind: Issuer
 
 tokens:
-  # Secret with the root token. A new cluster then requires tokens; an existing one after `raftctl token require`.
+  # Secret with the root token. To add one to a running release, see docs/operations/tokens.md.
   existingSecret: ''
   # Key of the root token in that secret.
   rootKey: root-token

@@ -1,3 +1,4 @@
+secure: false
 tls:
   certificate:
     enabled: true

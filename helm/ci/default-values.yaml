@@ -1,2 +1,2 @@
-# Nothing but the defaults: three nodes on volumes.
+# Nothing but the defaults: three nodes on volumes, with TLS and tokens.
 {}

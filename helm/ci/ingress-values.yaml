@@ -1,4 +1,5 @@
 # Clients from outside, through an Ingress that asks who they are.
+secure: false
 ingress:
   enabled: true
   className: nginx

@@ -1,3 +1,4 @@
+secure: false
 tls:
   existingSecret: raftdb-tls
 metrics:

@@ -1,4 +1,7 @@
 # Tokens, and everything that asks the nodes: with the root token, one of its own, or none.
+secure: false
+tls:
+  mode: accept
 tokens:
   existingSecret: raftdb-tokens
   rootKey: root

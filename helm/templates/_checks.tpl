@@ -29,6 +29,7 @@
 {{- include "raftdb.checkTlsSecretName" . }}
 {{- include "raftdb.checkSecure" . }}
 {{- include "raftdb.checkTokens" . }}
+{{- include "raftdb.checkOpenness" . }}
 {{- include "raftdb.checkEncryption" . }}
 {{- include "raftdb.checkKeySecret" . }}
 {{- if eq (int .Values.ports.http) (int .Values.ports.raft) }}

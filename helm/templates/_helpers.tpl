@@ -138,6 +138,7 @@ The name stays, because Ingresses and monitors refer to it.
 {{- define "raftdb.release" -}}
 {{- $release := dict "replicas" (int .Values.replicaCount) "members" (int (include "raftdb.memberCount" .)) "httpPort" (int .Values.ports.http) }}
 {{- $_ := set $release "podTemplate" (include "raftdb.nodePod" . | fromYaml | toJson | sha256sum) }}
+{{- $_ = set $release "secure" (not (empty .Values.secure)) }}
 {{- set $release "storage" (include "raftdb.describeStorage" .) | toJson }}
 {{- end }}
 

@@ -14,7 +14,7 @@ Nodes refuse browsers that ask for unknown hosts, since a foreign page could hav
 values name one.
 */}}
 {{- define "raftdb.settings" -}}
-{{- $settings := include "raftdb.featureSettings" . | fromYaml }}
+{{- $settings := print (include "raftdb.featureSettings" .) (include "raftdb.openSettings" .) | fromYaml }}
 {{- $monitor := .Values.metrics.serviceMonitor }}
 {{- if and (include "raftdb.tokenSecret" .) $monitor.enabled (not $monitor.tokenSecret) }}
 {{- $settings = set $settings "metrics-open" true }}

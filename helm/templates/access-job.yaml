@@ -28,7 +28,7 @@ spec:
           args:
             - --timeout=4m
             - {{ printf "--tokens=%s" (include "raftdb.accessTokens" .) | quote }}
-            {{- if eq .Values.tls.mode "require" }}
+            {{- if and (eq .Values.tls.mode "require") (ne (include "raftdb.tokenMode" .) "accept") }}
             - --require
             {{- end }}
           {{- include "raftdb.jobContainer" . | nindent 10 }}

@@ -10,6 +10,7 @@
 {{- /* Where `lookup` works, raftdb.checkStorage has seen the StatefulSet itself, or that it was deleted for a resize. */}}
 {{- $deployed := dig "data" "release.json" "{}" (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-members" $name)) | fromJson }}
 {{- $_ = set $plan "approvedStorage" (default "" $deployed.storage) }}
+{{- $_ = set $plan "assumesSecure" (and (eq (toString .Values.secure) "auto") (empty (include "raftdb.deployedPod" .))) }}
 {{- $hook := include "raftdb.jobHook" "pre" | fromYaml }}
 # Runs before anything is applied: refuses a change that would cost the quorum, and removes members before their pods stop.
 # Whatever the release creates may be missing at this point, so every reference is optional.

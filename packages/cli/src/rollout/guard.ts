@@ -26,6 +26,7 @@ export class Guard {
   /** Resolves when the release may be applied. @throws CommandFailure with the reason and the remedy. */
   async run(): Promise<void> {
     const { target } = this.plan;
+    this.checkSecure();
     this.checkStorage();
     const restarts = target.podTemplate !== this.deployed.podTemplate;
     const cluster = await this.settled(restarts);
@@ -47,6 +48,16 @@ export class Guard {
       await this.announce(cluster, { members: target.members, drainOnly: false });
     }
     this.world.log('The change is safe to apply.');
+  }
+
+  /** Skipping the guard is no remedy here, so this is no {@link refusal}. */
+  private checkSecure(): void {
+    if (this.plan.assumesSecure && this.deployed.secure !== true) {
+      throw new CommandFailure(
+        'The values do not name `secure`, and the default would lock out the clients of a release that is not secure. To keep it as it is, set secure: false. To secure it while it runs, set secure: true and tls.mode: accept, and see "Secure a running release" in docs/operations/kubernetes.md.\nThe release was not changed.',
+        exitCodes.refused,
+      );
+    }
   }
 
   private checkStorage(): void {

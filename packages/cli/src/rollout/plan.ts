@@ -9,6 +9,8 @@ export interface Release {
   readonly podTemplate: string;
   /** The values that Kubernetes refuses to change in a StatefulSet. */
   readonly storage: string;
+  /** Missing before version 0.9.0, when a secure release named that in its values. */
+  readonly secure?: boolean;
 }
 
 /** What helm/templates/guard-job.yaml tells the guard. */
@@ -20,6 +22,8 @@ export interface Plan {
   readonly target: Release;
   /** Deployed storage that may differ from the target, because the chart has checked the StatefulSet itself. */
   readonly approvedStorage: string;
+  /** Whether the values do not name `secure`, and the chart could not check that the deployed release is. */
+  readonly assumesSecure: boolean;
   /** The recovery ticket, which ends in a cluster id; empty without one. */
   readonly recovery: string;
   /** Whether the deployed nodes may lack TLS. */
