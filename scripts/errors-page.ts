@@ -9,9 +9,8 @@ const foreignPage = 'See the rules for [browsers](../operations/security.md#brow
 const notes: Readonly<Partial<Record<ProblemCode, string>>> = {
   UNAUTHENTICATED: 'The [token](../operations/tokens.md) is missing, wrong, expired or revoked.',
   CROSS_SITE: foreignPage,
-  FORBIDDEN: 'The token lacks the named permission.',
+  FORBIDDEN: 'The token lacks the named permission, or a caller without a token has a public address.',
   REQUEST_TIMEOUT: 'The request arrived too slowly.',
-  CONFLICT: "The cluster's state prevents the change.",
   RESTORE_IN_PROGRESS: '[Erase](api.md#erasing) the key after it has ended.',
   EXPIRY_REJECTED: 'The [expiry](retries.md#late-requests) has passed or cannot be used.',
   OUT_OF_RANGE: 'An [increment](api.md#increments) would break a bound.',

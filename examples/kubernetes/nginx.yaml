@@ -1,5 +1,5 @@
 # nginx serves the configuration in the key `web/site.conf`, and reloads it after each change that passes `nginx -t`. It needs the
-# release `raftdb` with `secure=true` in the same namespace, and an `access` entry that lets the service account `web` read `web/`.
+# secure release `raftdb` in the same namespace, and an `access` entry that lets the service account `web` read `web/`.
 # Build nginx.Dockerfile, replace WEB_IMAGE and NAMESPACE, and store a `server { listen 8080; ... }` block in the key.
 apiVersion: v1
 kind: ServiceAccount

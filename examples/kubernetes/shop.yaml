@@ -1,4 +1,4 @@
-# An application for the release `raftdb` with `secure=true` in the same namespace. In place of a program it offers raftctl.
+# An application for the secure release `raftdb` in the same namespace. In place of a program it offers raftctl.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

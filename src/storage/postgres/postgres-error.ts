@@ -95,7 +95,7 @@ function connectionError(native: NativeError, cause: unknown): StorageError {
   }
   if (message.includes('does not support SSL')) {
     const text =
-      'the Postgres server has no TLS; enable it there, or accept clear text with sslmode=disable in the URL';
+      'the Postgres server has no TLS; make it offer TLS, or accept clear text with sslmode=disable in the URL';
     return new StorageError('UNUSABLE', text, { cause });
   }
   if (isTlsRefusal(native)) {

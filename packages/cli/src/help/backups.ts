@@ -19,7 +19,8 @@ Encryption:
   --recipient encrypts the backup in the age format (https://age-encryption.org). To let any of
   several keys decrypt it, repeat the flag, or pass it the contents of a recipients file. Without
   one of the private keys, the backup is lost. The cluster's id, the revision and whether the
-  backup has data and tokens stay readable, for --keep and the safeguards.
+  backup has data and tokens stay readable, for --keep and the safeguards. A node that encrypts its
+  data refuses a backup without --recipient, unless you pass --allow-plain.
 
 Safeguards:
   An empty backup does not displace one with data. A backup counts as empty if all its keys have a
@@ -99,16 +100,16 @@ Encrypted backups:
   the result, because it contains the digests of the tokens.
 
 Open clusters:
-  An encrypted backup records whether its cluster required tokens. If so, raftctl refuses to
-  restore it into an open cluster, unless you pass --allow-open. Replacing all keys of an open
+  The backup of a cluster that required tokens is restored into an open one only with --allow-open.
+  A plain backup from before version 0.9.0 does not record that, so replacing all keys of an open
   cluster always prints a warning.
 
 Tokens:
   --tokens replaces the keys and then creates the tokens again, so that their old secrets work.
   raftctl lists the tokens with their permissions before it asks. Read that list: a token may have
   been revoked since the backup, and anybody with the public key can write a backup. raftctl skips
-  tokens that have expired, or whose id or binding the cluster already has, so a second run
-  completes an interrupted one.
+  tokens whose id or binding the cluster already has, so a second run completes an interrupted one.
+  It skips expired tokens too, unless they keep a subject locked out.
 
 One folder or key:
   --prefix verifies the whole backup before the first write, and restores no schemas or tokens. It

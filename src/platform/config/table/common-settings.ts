@@ -94,18 +94,6 @@ export const commonSettings = {
       default: null,
       help: 'File that contains a secret of 32 characters or more. The token "root.SECRET" has all permissions. A new cluster requires tokens from the start, and one with data needs --token-mode. Use the same file on every node.',
     },
-    tokenMode: {
-      kind: 'choice',
-      choices: ['refuse', 'accept', 'require'],
-      default: 'refuse',
-      help: 'What to do if --root-token-file would give a cluster with data its first root token. refuse: do not start. accept: serve callers without a token until "raftctl token require". require: refuse them at once. A cluster that has a root token keeps its setting.',
-    },
-    acceptNetworks: {
-      kind: 'list',
-      form: 'networks',
-      default: [],
-      help: 'Public networks that may use this node without a token or certificate. Private addresses and those of the members, of --join and of the hosts file always may, until the cluster requires tokens.',
-    },
   },
   Storage: {
     storage: {

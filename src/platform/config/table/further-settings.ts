@@ -90,6 +90,18 @@ export const furtherSettings = {
     },
   },
   'Advanced authentication': {
+    tokenMode: {
+      kind: 'choice',
+      choices: ['refuse', 'accept', 'require'],
+      default: 'refuse',
+      help: 'What to do if --root-token-file would give a cluster with data its first root token. refuse: do not start. accept: serve callers without a token until "raftctl token require". require: refuse them at once. A cluster that has a root token keeps its setting.',
+    },
+    acceptNetworks: {
+      kind: 'list',
+      form: 'networks',
+      default: [],
+      help: 'Public networks that may use this node without a token or certificate. Private addresses and those of the members, of --join and of the hosts file always may, until the cluster requires tokens.',
+    },
     rootTokenReset: {
       kind: 'flag',
       default: false,
