@@ -16,6 +16,7 @@ const entriesOf = (count: number) =>
 test('only the revocation of a token, and the level that it may need first, pass every full state', () => {
   const verdicts = (command: Command) => [remedyOf, isUrgent, freesSpace].map((ask) => ask(encode(command)));
   expect(verdicts({ kind: 'rights', step: 'remove', id: 'abc' })).toEqual(['revocation', true, true]);
+  expect(verdicts({ kind: 'rights', step: 'unbind', id: 'abc' })).toEqual(['revocation', true, true]);
   expect(verdicts({ kind: 'rights', step: 'root', digest: 'a'.repeat(64), replaces: true })).toEqual([
     'revocation',
     true,

@@ -49,7 +49,7 @@ describeWithHelm('the manual for Kubernetes', () => {
 
   it.each([
     ['kubernetes#Change access', '--jwt-issuers=.*sso.example.com'],
-    ['kubernetes#Without security', '--tls-mode=accept'],
+    ['kubernetes#Secure a running release', '--tls-mode=accept'],
     ['kubernetes-platforms#Gateway API', '"HTTPRoute"'],
     ['kubernetes-platforms#Gateway API', '"BackendTLSPolicy"'],
     ['kubernetes-operations#Scale', '"replicas":5'],

@@ -82,7 +82,7 @@ describe('joining', () => {
   test('sends who it is and resolves with the cluster', async () => {
     const { address, requests } = await member(joined);
     const { result, lines } = start(address);
-    await expect(result).resolves.toEqual({ clusterId: 'c1' });
+    await expect(result).resolves.toEqual({ clusterId: 'c1', members: [] });
     expect(requests).toEqual([{ method: 'POST', url: '/join', body: self }]);
     expect(lines).toEqual([]);
   });
@@ -90,7 +90,7 @@ describe('joining', () => {
   test('follows the leader with the same request', async () => {
     const leader = await member(joined);
     const follower = await member({ status: 307, location: `http://${leader.address}/join?x=1` });
-    await expect(start(follower.address).result).resolves.toEqual({ clusterId: 'c1' });
+    await expect(start(follower.address).result).resolves.toEqual({ clusterId: 'c1', members: [] });
     expect(leader.requests).toEqual([{ method: 'POST', url: '/join?x=1', body: self }]);
   });
 
@@ -115,7 +115,7 @@ describe('joining', () => {
     closing?.close();
     const { address } = await member(joined);
     const { result, lines } = start(gone.address, address);
-    await expect(result).resolves.toEqual({ clusterId: 'c1' });
+    await expect(result).resolves.toEqual({ clusterId: 'c1', members: [] });
     expect(lines).toEqual([`waiting to join through ${gone.address}: ECONNREFUSED`]);
   });
 
@@ -130,7 +130,7 @@ describe('joining', () => {
   ])('%s is no answer: it asks again', async (_what, reply) => {
     const { address, requests } = await member(reply, joined);
     const { result, lines } = start(address);
-    await expect(result).resolves.toEqual({ clusterId: 'c1' });
+    await expect(result).resolves.toEqual({ clusterId: 'c1', members: [] });
     expect([requests.length, lines.length]).toEqual([2, 1]);
   });
 

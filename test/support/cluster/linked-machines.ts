@@ -4,6 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
+import { at } from '../../../src/shared/lib/assert.js';
 
 const addLink = ['link', 'add', 'name', 'eth0', 'type', 'veth', 'peer', 'name'];
 
@@ -22,6 +23,23 @@ export class Machine {
     const machines = [await Machine.start('192.0.2.1'), await Machine.start('192.0.2.2')] as const;
     await machines[0].run('ip', ...addLink, 'eth0', 'netns', String(machines[1].holder.pid));
     for (const machine of machines) {
+      await machine.bringUp();
+    }
+    return machines;
+  }
+
+  /** Machines with links to the first one, which connects them. None has a link to anything else. */
+  static async group(count: number): Promise<Machine[]> {
+    const machines = await Promise.all(
+      Array.from({ length: count }, (_, place) => Machine.start(`192.0.2.${place + 1}`)),
+    );
+    const hub = at(machines, 0);
+    await hub.run('ip', 'link', 'add', 'name', 'eth0', 'type', 'bridge');
+    for (const [place, machine] of machines.entries()) {
+      if (machine !== hub) {
+        await machine.run('ip', ...addLink, `port${place}`, 'netns', String(hub.holder.pid));
+        await hub.run('ip', 'link', 'set', 'dev', `port${place}`, 'master', 'eth0', 'up');
+      }
       await machine.bringUp();
     }
     return machines;

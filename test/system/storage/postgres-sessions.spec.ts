@@ -92,6 +92,17 @@ describeWithPostgres('the sessions of a node', () => {
     ).toEqual([{ log: method, snapshot: method }]);
   });
 
+  it("keep the values of a failed statement out of the server's log", async () => {
+    await startServer(['log_parameter_max_length_on_error=-1']);
+    const { log, snapshots } = await sessionsOf(fixture.options)();
+    const shown = await Promise.all(
+      [log, snapshots].map((each) => each.query('SHOW log_parameter_max_length_on_error')),
+    );
+    await Promise.all([log.close(), snapshots.close()]);
+
+    expect(shown.flat()).toEqual(Array(2).fill({ log_parameter_max_length_on_error: '0' }));
+  });
+
   it('wait for an earlier session of their own whose backend hangs', async () => {
     await startServer([]);
     const connect = sessionsOf(fixture.options);

@@ -50,7 +50,7 @@ export class Namespace {
     cpSync(new URL('../../../examples/kubernetes', import.meta.url), join(this.folder, 'examples/kubernetes'), {
       recursive: true,
     });
-    this.write(valuesFile, stringify({ image: { repository: this.env.REPOSITORY, tag: this.env.TAG } }));
+    this.write(valuesFile, stringify({ image: { repository: this.env.REPOSITORY, tag: this.env.TAG }, secure: false }));
     await this.run(
       `kubectl config set-context --current --namespace ${this.name}`,
       `kubectl create namespace ${this.name}`,

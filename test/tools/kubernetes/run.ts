@@ -4,6 +4,7 @@ import { readOptions, usage } from './options.js';
 import type { Options } from './options.js';
 import type { Scenario } from './scenario.js';
 import { fullStore, s3Backups } from './scenarios/backups.js';
+import { defaults, securingUpgrade } from './scenarios/defaults.js';
 import { frozenDns } from './scenarios/dns.js';
 import { encryption } from './scenarios/encryption.js';
 import { frozenPod } from './scenarios/freeze.js';
@@ -26,6 +27,7 @@ const scenarios = [
   foreignObjects,
   security,
   upgrade,
+  securingUpgrade,
   sidecar,
   scale,
   lostQuorum,
@@ -39,6 +41,7 @@ const scenarios = [
   frozenPod,
   frozenDns,
   fullStore,
+  defaults,
 ];
 
 process.exitCode = await main(process.argv.slice(2));
@@ -59,8 +62,8 @@ async function main(args: string[]): Promise<number> {
 }
 
 function choose(options: Options): Scenario[] {
-  const defaults = scenarios.filter((scenario) => scenario !== frozenDns || options['dns-pid'] !== '');
-  const names = options.scenarios.length > 0 ? options.scenarios : defaults.map(({ name }) => name);
+  const usual = scenarios.filter((scenario) => scenario !== frozenDns || options['dns-pid'] !== '');
+  const names = options.scenarios.length > 0 ? options.scenarios : usual.map(({ name }) => name);
   return names.map((name) => {
     const scenario = scenarios.find((each) => each.name === name);
     const missing = scenario?.needs?.find((option) => options[option] === '');

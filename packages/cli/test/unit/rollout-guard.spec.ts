@@ -14,6 +14,7 @@ interface Case {
   readonly deployed?: Partial<Release>;
   readonly observe?: (nowMs: number) => Observation;
   readonly recovery?: string;
+  readonly assumesSecure?: boolean;
   readonly response?: Announced;
 }
 
@@ -31,6 +32,7 @@ async function guard({
   deployed,
   observe,
   recovery = '',
+  assumesSecure = false,
   response = 'accepted',
 }: Case): Promise<Record<string, number>> {
   let [nowMs, count] = [0, health.length];
@@ -52,6 +54,7 @@ async function guard({
     name: 'db',
     domain: '',
     recovery,
+    assumesSecure,
     approvedStorage: 'resized',
     allowHttp: true,
     settleMs,
@@ -83,6 +86,8 @@ it.each<[string, Partial<Case>, string]>([
     { deployed: { members: 1 }, target: sized(1), observe: () => ({ kind: 'down' }) },
     'no leader',
   ],
+  ['the default for a release of 0.8.0', { assumesSecure: true }, 'set secure: false'],
+  ['the default for an open release', { assumesSecure: true, deployed: { secure: false } }, 'tls.mode: accept'],
   ['other storage', { target: { storage: '9Gi' } }, 'Resize volumes'],
   ['a scale-down without a leader', { target: sized(1), observe: () => ({ kind: 'down' }) }, 'no leader'],
   ['a scale-down to a pod that is down', { health: '-++', target: sized(1) }, 'db-0, which would remain'],
@@ -105,6 +110,11 @@ it.each<[string, Partial<Case>, Record<string, number>]>([
   [
     'allows a resize that the chart has approved',
     { deployed: { storage: 'resized' }, target: { storage: '9Gi' } },
+    { 'resize 3': 0 },
+  ],
+  [
+    'allows the default for a secure release',
+    { assumesSecure: true, deployed: { secure: true }, target: {} },
     { 'resize 3': 0 },
   ],
   ['ignores a used ticket', { recovery: 'db-0:2:9:ab', target: {} }, { 'resize 3': 0 }],

@@ -28,6 +28,14 @@ it.each<[ClientOptions, string[]]>([
   [{ endpoints: 'http://127.0.0.1', tls: { ca: 'pem' } }, ['http://127.0.0.1']],
   [{ endpoints: '127.0.0.1', tls: {} }, ['http://127.0.0.1:8091']],
   [{ endpoints: '127.0.0.1' }, ['http://127.0.0.1:8091']],
+  [{ endpoints: 'db.test' }, ['http://db.test:8091']],
+  [{ endpoints: 'db.test', token: 'a.b' }, ['https://db.test:8091']],
+  [{ endpoints: '10.0.0.1:80', token: () => 'a.b' }, ['https://10.0.0.1:80']],
+  [{ endpoints: 'localhost.db.test', token: 'a.b' }, ['https://localhost.db.test:8091']],
+  [{ endpoints: 'http://db.test', token: 'a.b' }, ['http://db.test']],
+  [{ endpoints: 'LocalHost', token: 'a.b' }, ['http://localhost:8091']],
+  [{ endpoints: '127.0.0.2', token: 'a.b' }, ['http://127.0.0.2:8091']],
+  [{ endpoints: '[::1]:8091', token: 'a.b' }, ['http://[::1]:8091']],
 ])('with %j sends requests only to %j', async (options, origins) => {
   expect(await originsOf(options)).toEqual(origins);
 });

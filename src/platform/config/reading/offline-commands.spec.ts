@@ -8,10 +8,23 @@ describe('a command line that restores', () => {
     [
       'without a number',
       ['restore', 'f', '-id', 'n1', 'd'],
-      { request: { file: 'f', bump }, args: ['-id', 'n1', 'd'] },
+      { request: { file: 'f', bump, allowsOpen: false }, args: ['-id', 'n1', 'd'] },
     ],
-    ['with a number', ['restore', 'f', '--bump-revision', '5', 'd'], { request: { file: 'f', bump: 5 }, args: ['d'] }],
-    ['with it inline', ['restore', 'f', 'd', '-bump-revision=5'], { request: { file: 'f', bump: 5 }, args: ['d'] }],
+    [
+      'with a number',
+      ['restore', 'f', '--bump-revision', '5', 'd'],
+      { request: { file: 'f', bump: 5, allowsOpen: false }, args: ['d'] },
+    ],
+    [
+      'into an open cluster',
+      ['restore', 'f', '--allow-open', 'd'],
+      { request: { file: 'f', bump, allowsOpen: true }, args: ['d'] },
+    ],
+    [
+      'with it inline',
+      ['restore', 'f', 'd', '-bump-revision=5'],
+      { request: { file: 'f', bump: 5, allowsOpen: false }, args: ['d'] },
+    ],
   ])('%s', (_what, args, expected) => {
     expect(readRestore(args)).toEqual(expected);
   });

@@ -1,5 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { lengthBytes, preambleBytes } from '../../../../src/backup-format/backup-file.js';
+import { BackupReader } from '../../../../src/backup-format/backup-reader.js';
+import { unprotected } from '../../../../src/consensus/ports/log-store.port.js';
 import { sessionCookie } from '../../../../src/http/requests/credentials.js';
 import { ByteReader } from '../../../../src/shared/lib/bytes.js';
 import { AuditLog } from '../../../../src/services/auth/audit-log.js';
@@ -46,6 +48,47 @@ test('a backup with tokens names level 8 at most, so that older versions can res
   const header = new ByteReader(rawPayload.subarray(preambleBytes + lengthBytes));
   const [clusterId, , , , level] = [header.text(), header.u53(), header.u53(), header.u53(), header.u53()];
   expect([clusterId, level]).toEqual(['cluster-1', 8]);
+});
+
+test.each([
+  ['/backup', true, { requiresTokens: true, tokenCount: null, level: 7 }],
+  ['/backup', false, { requiresTokens: false, tokenCount: null, level: 7 }],
+  ['/backup?tokens=true', true, { requiresTokens: true, tokenCount: 0 }],
+])('%s, if required is %s, has the header %j', async (path, required, header) => {
+  node = await TokenNode.start();
+  await node.require(required);
+  const reader = new BackupReader();
+  Array.from(reader.add((await node.send('GET', path, bearer(node.root))).rawPayload));
+  expect(reader.end()).toMatchObject(header);
+});
+
+test.each(['/backup', '/backup?tokens=true'])(
+  '%s of a cluster with tokens goes into an open one only on request',
+  async (path) => {
+    node = await TokenNode.start();
+    const payload = (await node.send('GET', path, bearer(node.root))).rawPayload;
+    const restore = async (headers: Record<string, string>) =>
+      (await node.http.app.inject({ method: 'POST', url: '/restore', payload, headers })).statusCode;
+    expect(await restore(bearer(node.root))).toBe(200);
+    await node.require(false);
+    const revision = node.http.store.revision();
+
+    expect([await restore({}), await restore({ 'raftdb-allow': 'plain' })]).toEqual([409, 409]);
+    expect(node.http.store.revision()).toBe(revision);
+    expect(await restore({ 'raftdb-allow': 'Open' })).toBe(200);
+  },
+);
+
+test('an encrypted store gives a plain backup only on request', async () => {
+  node = await TokenNode.start();
+  node.http.raft.protection = { ...unprotected, encryptionKey: '0123456789abcdef' };
+  const statusOf = async (path: string, headers = {}) =>
+    (await node.send('GET', path, { ...bearer(node.root), ...headers })).statusCode;
+
+  expect([await statusOf('/backup'), await statusOf('/backup', { 'raftdb-allow': 'open' })]).toEqual([409, 409]);
+  expect([await statusOf('/backup?tokens=true'), await statusOf('/backup', { 'raftdb-allow': 'plain' })]).toEqual([
+    200, 200,
+  ]);
 });
 
 test('a restored token accepts its secret, and replaces no other', async () => {

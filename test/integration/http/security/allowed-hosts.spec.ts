@@ -24,7 +24,7 @@ describe.each([
 
   it.each([
     ...['localhost:8091', '127.0.0.1', '[::1]:8091', '10.1.2.3:8091', 'node1:8091', 'raftdb.data.svc.cluster.local'],
-    ...['printer.lan', 'CONSOLE.example.org', 'a.apps.example.org.', haddr],
+    ...['printer.lan', 'CONSOLE.example.org', 'a.apps.example.org.', 'a.b.apps.example.org', haddr],
   ])('answers to %s', async (host) => {
     expect([await ask(host, browser), await ask(host)]).toEqual([200, 200]);
   });
@@ -35,7 +35,8 @@ describe.each([
         'attacker.example',
         'attacker.example:8091',
         'localhost.attacker.example',
-        'a.b.apps.example.org',
+        'apps.example.org',
+        'a.webapps.example.org',
       ]) {
         expect(await ask(host, headers)).toBe(421);
       }

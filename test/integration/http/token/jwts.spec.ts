@@ -7,7 +7,7 @@ import { AuditLog } from '../../../../src/services/auth/audit-log.js';
 import { identityName } from '../../../../src/services/jwt/identity.js';
 import { refreshGapMs } from '../../../../src/services/jwt/issuer.js';
 import { LockService } from '../../../../src/services/lock/lock.service.js';
-import { KeyValueStore } from '../../../../src/state-machine/index.js';
+import { decodeCommand, KeyValueStore } from '../../../../src/state-machine/index.js';
 import { until } from '../../../support/eventually.js';
 import { inSeconds, newKey, TestIssuer } from '../../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../../support/http/token-node.js';
@@ -101,6 +101,38 @@ test('the token of the subject comes first, then those of its groups by name', a
   expect((await self(issuer.jwt({ sub: 'other' }))).body).toContain('no token is bound to its subject');
 });
 
+test.each(['revoked', 'expired'] as const)(
+  'a subject whose token is %s does not get that of its group until it is unbound',
+  async (ending) => {
+    await start();
+    const id = await node.bind({ subject: 'first' }, { ttl: '1m', rules: [{ access: 'read', prefix: 'public/' }] });
+    const write = () => node.send('PUT', '/key/a', memberOfTeam('first'), 1);
+    await node.end(id, ending);
+    expect((await write()).json()).toMatchObject({
+      status: 401,
+      detail: expect.stringContaining(`revoke ${id} --unbind`),
+    });
+    expect((await node.send('DELETE', `/token/${id}`, bearer(node.root))).statusCode).toBe(200);
+    expect((await node.send('GET', '/token', bearer(node.root))).json()).toMatchObject({
+      tokens: expect.arrayContaining([expect.objectContaining({ id, revoked: true })]),
+    });
+    expect((await write()).statusCode).toBe(401);
+
+    await node.send('DELETE', `/token/${id}?unbind=true`, bearer(node.root));
+    expect((await write()).statusCode).toBeLessThan(300);
+  },
+);
+
+test('below level 10, unbinding proposes nothing that the last release cannot read', async () => {
+  node = await TokenNode.start({ jwtIssuers: issuer.setting() }, 9);
+  const id = await node.bind({ subject: 'first' });
+  const propose = jest.spyOn(node.http.raft, 'propose');
+  expect((await node.send('DELETE', `/token/${id}?unbind=true`, bearer(node.root))).statusCode).toBe(200);
+  expect(propose.mock.calls.map(([data]) => decodeCommand(data).command)).toEqual([
+    { kind: 'rights', step: 'remove', id },
+  ]);
+});
+
 test('a 401 lists the first groups of the JWT', async () => {
   await start();
   const detailFor = async (groups: string[]) =>
@@ -128,9 +160,11 @@ test('a session ends when its subject gets a token, and never gains the permissi
   await start();
   const subject = 'é '.repeat(60);
   const cookie = `raftdb-session=${await node.session(issuer.jwt({ sub: subject, groups: 'team' }))}`;
-  await node.bind({ subject }, { ttl: '1m' });
+  const id = await node.bind({ subject }, { ttl: '1m' });
   expect((await node.send('GET', '/token/self', { cookie })).statusCode).toBe(401);
   await node.end('', 'expired');
+  expect((await node.send('GET', '/token/self', { cookie })).statusCode).toBe(401);
+  await node.apply({ kind: 'rights', step: 'unbind', id });
   expect((await node.send('GET', '/token/self', { cookie })).json()).toMatchObject({ name: 'team' });
 });
 
@@ -140,7 +174,7 @@ test('a waiter gets its lock after its subject has moved to another token', asyn
   const { fence } = (await node.send('POST', '/lock/job', bearer(node.root), { ttl: '1h' })).json<{ fence: number }>();
   const waiting = node.send('POST', '/lock/job?wait=60s', memberOfTeam('first'), { ttl: '1h' });
   await until(() => node.http.app.get(LockService).waitingCount === 1, 'the request waits');
-  await node.end(id, 'revoked');
+  await node.apply({ kind: 'rights', step: 'unbind', id });
   // After a tenth of the TTL, the node confirms a grant in the name of the waiter.
   skipTime(600_000);
   await node.send('DELETE', `/lock/job?fence=${fence}`, bearer(node.root));
@@ -156,7 +190,7 @@ test.each(['propose', 'proposeOwn'] as const)(
     const { lease } = (await node.send('POST', '/lease', member, { ttl: '1h' })).json<{ lease: string }>();
     const { raft } = node.http;
     jest.spyOn(raft, step).mockImplementationOnce(async (data, options) => {
-      await node.end(id, 'revoked');
+      await node.apply({ kind: 'rights', step: 'unbind', id });
       return raft[step](data, options);
     });
     const response = await (step === 'propose'

@@ -27,7 +27,7 @@ describeIf(canStartPostgres() && mayLinkMachines)('a node on Postgres whose mach
   function nodeOn(machine: Machine): NodeProcess {
     return new NodeProcess({ id: 'n1', http: '127.0.0.1:8091', raft: '127.0.0.1:8089', folder }, [], machine.launcher, {
       RAFTDB_STORAGE: 'postgres',
-      RAFTDB_POSTGRES_URL: `postgres://raftdb@${database.address}/postgres`,
+      RAFTDB_POSTGRES_URL: `postgres://raftdb@${database.address}/postgres?sslmode=disable`,
       RAFTDB_POSTGRES_TIMEOUT_MS: '3000',
     });
   }

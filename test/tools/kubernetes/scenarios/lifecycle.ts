@@ -130,6 +130,7 @@ export const postgres: Scenario = {
     const url = await expose(context, server.url);
     shell.env.POSTGRES_PASSWORD = url.password;
     url.password = '';
+    url.searchParams.set('sslmode', 'disable');
     shell.env.POSTGRES_URL = url.href;
     await shell.run(...manual('postgres#On Kubernetes'));
     await installSecured(context, valuesIn('postgres#On Kubernetes'));

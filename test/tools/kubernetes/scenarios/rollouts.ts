@@ -4,6 +4,7 @@ import { valuesFile } from '../namespace.js';
 import {
   eviction,
   expectImage,
+  expectRefusal,
   expectVoters,
   incarnationOf,
   installPrevious,
@@ -12,7 +13,7 @@ import {
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
-import { change } from '../values.js';
+import { apply, change, edit } from '../values.js';
 
 export const upgrade: Scenario = {
   name: 'upgrade',
@@ -20,6 +21,7 @@ export const upgrade: Scenario = {
   async run(context) {
     const { shell, steps, writer, options } = context;
     const level = `${raftctl} level --output json | grep -o '"level": *[0-9]*' | head -n 1`;
+    edit(shell, { secure: undefined });
     await installPrevious(context, '--set metrics.dashboard.enabled=true');
     await writer.connect();
     await writer.check();
@@ -29,7 +31,9 @@ export const upgrade: Scenario = {
         ...manual('kubernetes-operations#Collect the values of a release'),
         `mv deployed-values.yaml ${valuesFile}`,
       );
-      await change(shell, { image: { tag: shell.env.TAG } });
+      edit(shell, { image: { tag: shell.env.TAG } });
+      await expectRefusal(shell, apply, /set secure: false/);
+      await change(shell, { secure: false });
       await expectImage(shell, options.image);
       assert.equal(await shell.run('kubectl get configmap raftdb-dashboard', level), previousLevel);
     });

@@ -24,7 +24,7 @@ export const sidecar: Scenario = {
   async run(context) {
     const { shell, steps, options, print, defer } = context;
     await writeSecuredValues(shell);
-    await installPrevious(context);
+    await installPrevious(context, '--set secure=true');
     await connectSecurely(context);
     await follow(shell, '../guides/other-languages#Run the proxy as a sidecar');
     await shell.until('kubectl logs checkout --container app', /^20\d /);

@@ -77,6 +77,7 @@ function byVariable(setting: Setting, text: string): ReturnType<typeof loaded> {
   const isOfPostgres = setting.name.startsWith('postgres') || setting.name === 'storage';
   return loaded(setting.kind === 'directory' ? [] : [join(folder, 'data')], {
     ...(isOfPostgres ? { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: 'postgres://db.test/app' } : {}),
+    ...(setting.name === 'jwtIssuers' ? { RAFTDB_ROOT_TOKEN_FILE: join(folder, 'secret') } : {}),
     [setting.env]: text,
   });
 }
@@ -287,4 +288,13 @@ describe('a name that is not ours', () => {
     ]);
     expect(notes[0]?.text).toContain('did you mean RAFTDB_LOG_LEVEL?');
   });
+});
+
+it.each([
+  ['--jwt-issuers', '{"sso":{"url":"https://sso.test","audience":"raftdb"}}'],
+  ['--token-mode', 'require'],
+])('%s is refused without a root token, because it would protect nothing', (flag, text) => {
+  const args = [flag, text, join(folder, 'data')];
+  expect(loaded(args)).toEqual({ refusal: expect.stringContaining('add --root-token-file') });
+  expect(loaded(['--root-token-file', join(folder, 'secret'), ...args])).not.toHaveProperty('refusal');
 });
