@@ -65,6 +65,9 @@
 {{- fail (printf "%s.tokenSecret is %s, and the nodes have no tokens: name the secret with the root token in tokens.existingSecret" $group .) }}
 {{- end }}
 {{- end }}
+{{- if or (index .Values.settings "jwt-issuers") (eq (include "raftdb.tokenMode" .) "require") }}
+{{- fail "settings.jwt-issuers and settings.token-mode protect nothing without a root token: set secure: true" }}
+{{- end }}
 {{- if index .Values.settings "root-token-reset" }}
 {{- fail "settings.root-token-reset takes the new root token from a secret: name it in tokens.existingSecret" }}
 {{- end }}

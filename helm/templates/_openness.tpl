@@ -3,7 +3,7 @@
 {{/* The value of --token-mode; empty for the default. */}}
 {{- define "raftdb.tokenMode" -}}
 {{- $isMigrating := and (ne (include "raftdb.tokenSecret" .) "") (eq .Values.tls.mode "accept") }}
-{{- default (ternary "accept" "" $isMigrating) (index .Values.settings "token-mode") }}
+{{- default (ternary "accept" "" $isMigrating) (index .Values.settings "token-mode") | toString }}
 {{- end }}
 
 {{/* Settings of the nodes as YAML. Pods can have public addresses, and the NetworkPolicy decides who reaches a node. */}}
@@ -15,7 +15,7 @@ token-mode: {{ quote . }}
 {{- if or (not .Values.secure) (eq $mode "accept") (eq .Values.tls.mode "accept") }}
 accept-networks: '0.0.0.0/0,::/0'
 {{- end }}
-{{- if and $mode (eq .Values.tls.mode "accept") (not (include "raftdb.tlsSecret" .)) }}
+{{- if and (include "raftdb.tokenSecret" .) (not (include "raftdb.tlsSecret" .)) }}
 peer-tls-mode: accept
 {{- end }}
 {{- end }}
@@ -33,8 +33,7 @@ peer-tls-mode: accept
 {{- fail "the release is not secure, and the default would lock its clients out. To keep it as it is, set secure: false. To secure it while it runs, set secure: true and tls.mode: accept, and see \"Secure a running release\" in docs/operations/kubernetes.md" }}
 {{- end }}
 {{- if include "raftdb.tokenSecret" . }}
-{{- $hasPeerTls := or (include "raftdb.tlsSecret" .) (index .Values.settings "peer-tls-cert") }}
-{{- if and (not $hasPeerTls) (ne .Values.tls.mode "accept") }}
+{{- if and (not (include "raftdb.tlsSecret" .)) (ne .Values.tls.mode "accept") }}
 {{- fail "tokens.existingSecret is set, but without TLS the peer port gives all data to nodes that have no token: add TLS, or set tls.mode: accept if only the nodes can reach that port" }}
 {{- end }}
 {{- if and $deployed (not (contains "--root-token-file" $deployed)) (not (include "raftdb.tokenMode" .)) }}
