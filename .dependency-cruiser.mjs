@@ -232,8 +232,8 @@ export default {
           '^src/(transport/|platform/tls/|shared/io/|http/hooks/client-certificate\\.ts$|raftd/node-supervisor\\.ts$)',
           // This only makes the TLS options of the driver.
           '^src/storage/postgres/load-tls-files\\.ts$',
-          // These only parse addresses.
-          '^src/(platform/config/values/networks|http/requests/trusted-proxies)\\.ts$',
+          // This only parses addresses.
+          '^src/platform/config/values/networks\\.ts$',
         ],
       },
       to: {
@@ -249,7 +249,7 @@ export default {
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
         pathNot:
-          '^packages/client/src/|^src/shared/(protocol/|io/|lib/(assert|duration|json/))|node_modules/(croner|@exodus/bytes)/',
+          '^packages/client/src/|^src/shared/(protocol/|io/|lib/(address|assert|duration|json/))|node_modules/(croner|@exodus/bytes)/',
         dependencyTypesNot: ['core'],
       },
     },

@@ -74,14 +74,7 @@ export async function* backupPieces(
   };
   const format = tokens.all !== null || tokens.areRequired ? 'withTokens' : level > 0 ? 'levelled' : 'plain';
   yield pass(Uint8Array.of(...backupMagic, backupFormats[format]));
-  const header = new ByteWriter().text(origin.clusterId).u53(revision).u53(keyCount).u53(origin.createdMs);
-  if (format !== 'plain') {
-    header.u53(Math.min(level, tokens.all === null ? backupLevelMax : tokenBackupLevel));
-  }
-  if (format === 'withTokens') {
-    header.u8(Number(tokens.areRequired)).u32(tokens.all?.length ?? 0);
-  }
-  yield pass(framed(header.finish()));
+  yield pass(framed(headerBlock(format, { ...origin, revision, level, keyCount }, tokens)));
   for (const token of tokens.all ?? []) {
     const writer = new ByteWriter();
     writeToken(writer, token);
@@ -97,6 +90,21 @@ export async function* backupPieces(
   }
   yield pass(new ByteWriter(lengthBytes).u32(0).finish());
   yield hash.digest();
+}
+
+function headerBlock(
+  format: keyof typeof backupFormats,
+  { clusterId, revision, keyCount, createdMs, level }: Omit<BackupHeader, 'requiresTokens' | 'tokenCount'>,
+  tokens: BackupTokens,
+): Uint8Array {
+  const header = new ByteWriter().text(clusterId).u53(revision).u53(keyCount).u53(createdMs);
+  if (format !== 'plain') {
+    header.u53(Math.min(level, tokens.all === null ? backupLevelMax : tokenBackupLevel));
+  }
+  if (format === 'withTokens') {
+    header.u8(Number(tokens.areRequired)).u32(tokens.all?.length ?? 0);
+  }
+  return header.finish();
 }
 
 function framed(block: Uint8Array): Uint8Array {

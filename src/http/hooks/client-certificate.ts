@@ -7,7 +7,7 @@ import type { ResponseSender } from '../responses/response-sender.js';
 import type { RequestHook } from './request-hook.js';
 
 /** The probes of Kubernetes present no certificate. */
-export const probePaths: readonly string[] = ['/livez', '/readyz'];
+const probePaths = ['/livez', '/readyz'];
 
 /** Refuses a request whose connection has no certificate from the client CA, and says why. */
 export function requireClientCertificate(sender: ResponseSender): RequestHook {
@@ -21,9 +21,14 @@ export function requireClientCertificate(sender: ResponseSender): RequestHook {
   };
 }
 
-function certificateProblem({ raw, routeOptions }: FastifyRequest): Problem | null {
-  const { socket } = raw;
-  if ((socket instanceof TLSSocket && socket.authorized) || probePaths.includes(routeOptions.url ?? '')) {
+/** Whether a request has a certificate from the client CA, or is a probe. */
+export function isCertifiedOrProbe({ raw: { socket }, routeOptions }: FastifyRequest): boolean {
+  return (socket instanceof TLSSocket && socket.authorized) || probePaths.includes(routeOptions.url ?? '');
+}
+
+function certificateProblem(request: FastifyRequest): Problem | null {
+  const { socket } = request.raw;
+  if (isCertifiedOrProbe(request)) {
     return null;
   }
   const reason = socket instanceof TLSSocket ? faultOf(socket) : 'the connection is not secure';

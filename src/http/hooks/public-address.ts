@@ -1,4 +1,3 @@
-import { TLSSocket } from 'node:tls';
 import { Inject, Injectable } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { SETTINGS } from '../../platform/config/config.module.js';
@@ -10,7 +9,7 @@ import { Problem } from '../../services/context/problem.js';
 import { credentialsOf } from '../requests/credentials.js';
 import { isPublic } from '../requests/route-policy.decorator.js';
 import type { ResponseSender } from '../responses/response-sender.js';
-import { probePaths } from './client-certificate.js';
+import { isCertifiedOrProbe } from './client-certificate.js';
 import type { RequestHook } from './request-hook.js';
 
 /** Keeps the internet out while no tokens are required (ADR 43). A Nest guard would run after the body is read. */
@@ -44,7 +43,7 @@ export class PublicAddresses {
     const { socket } = request.raw;
     const credentials = credentialsOf(request);
     return (
-      (socket instanceof TLSSocket && socket.authorized) ||
+      isCertifiedOrProbe(request) ||
       this.isOpenToAll(request) ||
       authenticator.isValid(credentials) ||
       (await this.addresses.lookUp(socket)) ||
@@ -57,7 +56,7 @@ export class PublicAddresses {
     const { url = '', config } = request.routeOptions;
     const needsNoToken =
       isPublic(request) || url.startsWith('/docs') || (config.access === 'metrics' && this.settings.metricsOpen);
-    return probePaths.includes(url) || (needsNoToken && !this.authenticator.isDisabled);
+    return needsNoToken && !this.authenticator.isDisabled;
   }
 }
 

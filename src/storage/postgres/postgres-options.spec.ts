@@ -50,8 +50,10 @@ it.each([
   ['postgres:///app', {}, null],
 ])('%s with the variables %j gets the sslmode %s', async (url, variables, expected) => {
   const environment = jest.replaceProperty(process, 'env', variables);
-  const driverUrl = await urlFor(url).finally(() => environment.restore());
-  expect(new URL(String(driverUrl)).searchParams.get('sslmode')).toBe(expected);
+  const driverUrl = await urlFor(url).finally(() => {
+    environment.restore();
+  });
+  expect(new URL(driverUrl).searchParams.get('sslmode')).toBe(expected);
 });
 
 it('a certificate that is being replaced is waited for', async () => {

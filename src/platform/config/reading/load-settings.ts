@@ -131,17 +131,25 @@ function valueOf(setting: Setting, given: Given | undefined): SettingValue {
   }
   const text = given?.text ?? hostname();
   const value = parseSettingValue(setting, text);
-  if (value !== undefined && !namesSecretFile(setting)) {
-    return value;
+  if (value !== undefined) {
+    return given === undefined ? value : withSecretRead(setting, given, value);
   }
   if (given === undefined) {
     throw new SettingsError(`the host name ${quote(text)} cannot be the id of the node: give one with --id`);
   }
-  const read = typeof value === 'string' && setting.kind === 'text' ? readSecretFile(value, setting.form) : null;
-  if (read !== null && 'secret' in read) {
-    return read.secret;
+  throw new SettingsError(refusalOf(setting, given, remedyFor(setting, text)));
+}
+
+/** Replaces the path of a secret's file by the secret. */
+function withSecretRead(setting: Setting, given: Given, value: SettingValue): SettingValue {
+  if (setting.kind !== 'text' || !namesSecretFile(setting)) {
+    return value;
   }
-  throw new SettingsError(refusalOf(setting, given, read === null ? remedyFor(setting, text) : `; ${read.fault}`));
+  const read = readSecretFile(String(value), setting.form);
+  if ('fault' in read) {
+    throw new SettingsError(refusalOf(setting, given, `; ${read.fault}`));
+  }
+  return read.secret;
 }
 
 /** Never repeats a secret, a URL that may contain one, or what may be a secret in place of the path of its file. */
