@@ -18,7 +18,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raftdb-rights-'));
   const file = join(folder, 'root-token');
   await writeFile(file, `${rootSecret}\n`);
-  flags = ['-root-token-file', file];
+  flags = ['-root-token-file', file, '-token-mode', 'accept'];
 });
 
 afterAll(async () => {

@@ -61,10 +61,13 @@ it('a backup that says that its cluster required tokens is not restored without 
   const restore = ['restore', file, '-id', 'next', join(folder, 'next')];
   expect(await raftd(restore)).toMatchObject({ code: 3, output: expect.stringContaining('add --root-token-file') });
   expect(await raftd([...restore, ...withRoot])).toMatchObject({ code: 0 });
+  expect(await raftd(['restore', file, '--allow-open', '-id', 'open', join(folder, 'open')])).toMatchObject({
+    code: 0,
+  });
 });
 
 it('a root token that is added to a restored cluster later locks nobody out', async () => {
   expect(await anonymousStatus()).toBe(200);
   await node.stop('SIGKILL');
-  expect(await anonymousStatus(...withRoot)).toBe(200);
+  expect(await anonymousStatus(...withRoot, '--token-mode', 'accept')).toBe(200);
 });

@@ -65,7 +65,7 @@ describeWithHelm('the optional features of the nodes', () => {
   });
 
   it('print the address of the console if there is one', () => {
-    expect(renderNotes()).toContain(' http://localhost:8091/ui');
+    expect(renderNotes({ set: { secure: false } })).toContain(' http://localhost:8091/ui');
     expect(renderNotes({ variant: 'tls' })).toContain(' https://localhost:8091/ui');
     expect(renderNotes(shared)).not.toContain('/ui');
   });

@@ -41,7 +41,7 @@ describeWithHelm('the guard', () => {
     'is off with %j, with a warning',
     (off) => {
       const set = { ...off, 'tokens.existingSecret': 'own' };
-      expect(all(render({ set }), 'Job')).toEqual([]);
+      expect(all(render({ set }), 'Job').map(({ metadata }) => metadata.name)).not.toContain('raftdb-guard');
       expect(renderNotes({ set })).toContain('the guard is off');
     },
   );
@@ -58,7 +58,7 @@ describeWithHelm('the jobs', () => {
     expect(all(objects, 'PersistentVolumeClaim')).toEqual([]);
     expect(spec).toMatchObject({
       serviceAccountName: 'backups',
-      volumes: [{ secret: { secretName: 's3-ca' } }, { name: 'tmp', emptyDir: {} }],
+      volumes: [{ name: 'tls' }, { secret: { secretName: 's3-ca' } }, { name: 'tmp', emptyDir: {} }],
     });
     expect(spec.containers[0].volumeMounts).toContainEqual({ name: 'tmp', mountPath: '/tmp' });
     expect(Object.fromEntries(spec.containers[0].env.map(({ name, value }) => [name, value]))).toMatchObject({

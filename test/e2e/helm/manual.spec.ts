@@ -74,6 +74,8 @@ describeWithHelm('the manual for Kubernetes', () => {
   });
 
   it('exposes only keys without tokens', () => {
-    expect(pathsOf(render({ file: valuesIn('kubernetes-platforms#Ingress') }))).toEqual(['kv.example.com /key']);
+    expect(pathsOf(render({ file: valuesIn('kubernetes-platforms#Ingress'), set: { secure: false } }))).toEqual([
+      'kv.example.com /key',
+    ]);
   });
 });

@@ -43,7 +43,7 @@ function connected(template: string, found: object): string {
 
 describeWithHelm('in a service mesh', () => {
   it.each([
-    ['without TLS', {}, undefined],
+    ['without TLS', { secure: false }, undefined],
     ['with TLS', { 'tls.existingSecret': 'tls' }, 'https'],
     ['with TLS beside plaintext', { 'tls.existingSecret': 'tls', 'tls.mode': 'accept' }, 'tcp'],
   ])('%s, all services declare what the ports speak, under unchanged names', (_what, set, protocol) => {

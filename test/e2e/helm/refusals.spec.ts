@@ -26,19 +26,20 @@ describeWithHelm('the chart refuses, and says what would be right:', () => {
     ],
     [
       'a token for backups of nodes that have none',
-      { 'backup.tokenSecret': 'own' },
+      { secure: false, 'backup.tokenSecret': 'own' },
       'backup.tokenSecret is own, and the nodes have no tokens: name the secret with the root token in tokens.existingSecret',
     ],
     [
       'one for Prometheus',
-      { 'metrics.serviceMonitor.tokenSecret': 'own' },
+      { secure: false, 'metrics.serviceMonitor.tokenSecret': 'own' },
       'metrics.serviceMonitor.tokenSecret is own, and the nodes have no tokens',
     ],
     [
       'another root token that is nowhere',
-      { 'settings.root-token-reset': true },
+      { secure: false, 'settings.root-token-reset': true },
       'settings.root-token-reset takes the new root token from a secret: name it in tokens.existingSecret',
     ],
+    ['issuers without tokens', { secure: false, 'settings.jwt-issuers': 'a' }, 'protect nothing without a root token'],
     ['one port for both', { 'ports.raft': 8091 }, 'ports.http and ports.raft are both 8091: they must differ'],
     ['an Ingress for nobody', { 'ingress.enabled': true }, 'name at least one host in ingress.hosts'],
     [
@@ -102,7 +103,9 @@ describeWithHelm('the chart takes', () => {
     const tls = flags.filter((flag) => /^(peer-)?tls-/.test(flag));
     const own = new Set([...made.split(' '), ...others, ...tokens, ...tls]);
     for (const flag of flags) {
-      const given = { set: { [`settings.${flag}`]: 1, 'tokens.existingSecret': 'own' } };
+      const given = {
+        set: { [`settings.${flag}`]: 1, secure: false, 'tls.existingSecret': 'own', 'tokens.existingSecret': 'own' },
+      };
       expect([flag, own.has(flag) ? refusal(given.set) !== '' : render(given).length > 0]).toEqual([flag, true]);
     }
   });

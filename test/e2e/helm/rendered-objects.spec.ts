@@ -16,8 +16,8 @@ function envValue({ env }: Container, name: string): string | undefined {
   return env.find((variable) => variable.name === name)?.value;
 }
 
-/** Those with TLS for the nodes. */
-const tlsVariants = ['secure', 'gateway', 'tls', 'certificate'];
+/** Those without TLS for the nodes. */
+const plainVariants = ['ingress', 'tokens'];
 
 describeWithHelm('every variant', () => {
   const rendered = variants.map((variant) => [variant, () => render({ variant })] as const);
@@ -139,7 +139,7 @@ describeWithHelm('every variant', () => {
   it.each(rendered)('%s: the notes name the release and its service', (variant) => {
     const objects = render({ variant });
     const client = all(objects, 'Service').find(({ metadata }) => metadata.labels?.[componentLabel] === 'client');
-    const scheme = tlsVariants.includes(variant) ? 'https' : 'http';
+    const scheme = plainVariants.includes(variant) ? 'http' : 'https';
     expect(renderNotes({ variant })).toContain(`${scheme}://${client?.metadata.name ?? '?'}.data.svc.cluster.local:`);
   });
 });

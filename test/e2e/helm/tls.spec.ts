@@ -9,6 +9,7 @@ import type { Container, Manifest, PodSpec } from '../../support/helm/manifests.
 
 /** Everything that asks the nodes. */
 const askers = {
+  secure: false,
   ...{ 'backup.enabled': true, 'metrics.serviceMonitor.enabled': true },
   ...{ 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' },
 };
@@ -128,7 +129,7 @@ describeWithHelm('with TLS', () => {
   });
 
   it('the notes fetch the authority and ask by HTTPS', () => {
-    const notes = renderNotes({ set: { 'tls.existingSecret': 'own' } });
+    const notes = renderNotes({ set: { secure: false, 'tls.existingSecret': 'own' } });
     expect(notes).toContain(`get secret own --output go-template='{{ index .data "ca.crt" | base64decode }}' > ca.crt`);
     expect(notes).toContain('curl --cacert ca.crt https://localhost:8091/key/foo');
     expect(notes).not.toMatch(/http:|tls\.mode/);

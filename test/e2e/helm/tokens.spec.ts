@@ -10,10 +10,11 @@ type Single = NonNullable<Values['set']>;
 
 /** Everything that asks the nodes. */
 const askers = {
+  secure: false,
   ...{ 'backup.enabled': true, 'metrics.serviceMonitor.enabled': true },
   ...{ 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' },
 };
-const tokens = { 'tokens.existingSecret': 'own' };
+const tokens = { 'tokens.existingSecret': 'own', 'tls.mode': 'accept' };
 
 const podOf = (objects: readonly Manifest[]): PodSpec => one(objects, 'StatefulSet').spec.template.spec;
 const argumentsOf = (objects: readonly Manifest[]): readonly string[] => podOf(objects).containers[0].args;
@@ -91,12 +92,14 @@ describeWithHelm('with tokens', () => {
     ]);
   });
 
-  it('the notes ask with the root token, and say how to require tokens in a cluster that had none', () => {
-    const notes = renderNotes({ set: { ...askers, ...tokens, 'tokens.rootKey': 'other' } });
-    expect(notes).toContain(`get secret own --output go-template='{{ index .data "other" | base64decode }}')"\n`);
+  it('the notes ask with a new token, and say how to require tokens in a cluster that had none', () => {
+    const notes = renderNotes({ set: { ...askers, ...tokens } });
+    expect(notes).toContain('raftctl token create me --admin');
     const asking = notes.split('\n').filter((line) => line.startsWith('  curl '));
-    expect(asking.filter((line) => !line.startsWith('  curl -H "$ROOT" '))).toEqual([]);
-    expect(asking.at(-1)).toBe(`  curl -H "$ROOT" http://localhost:8091/rights -X PUT -d '{"required": true}'`);
+    expect(asking.filter((line) => !line.startsWith('  curl -H "Authorization: Bearer $TOKEN" '))).toEqual([]);
+    expect(asking.at(-1)).toBe(
+      `  curl -H "Authorization: Bearer $TOKEN" http://localhost:8091/rights -X PUT -d '{"required": true}'`,
+    );
     expect(notes).not.toContain('the API has no authentication');
   });
 });
@@ -108,7 +111,7 @@ describeWithHelm('without tokens', () => {
     expect(argumentsOf(objects).filter((arg) => /token|metrics/.test(arg))).toEqual([]);
     expect(podOf(objects).volumes?.filter(({ secret }) => secret !== undefined)).toEqual([]);
     expect(pathsOf(objects)).toEqual(['a.example.com /key']);
-    expect(renderNotes({ set: askers })).not.toContain('$ROOT');
+    expect(renderNotes({ set: askers })).not.toContain('$TOKEN');
     expect(renderNotes({ set: askers })).toContain('the API has no authentication');
   });
 });

@@ -45,11 +45,14 @@ describeWithHelm('a release of chart 0.8.0 that is upgraded', () => {
     expect(spec.template.spec.containers[0].args.at(-1)).toBe('/var/lib/raftdb/data');
   });
 
-  it('renders the same with --reuse-values, which knows no newer value and keeps two former defaults', () => {
+  it('renders the same with --reuse-values, which knows no newer value and keeps three former defaults', () => {
     const golden = readFileSync(new URL('golden/0.8.0-values.yaml', import.meta.url), 'utf8');
     const reusing = chartWith('reused', 'values.yaml', () => golden);
     const former = chartWith('former', 'values.yaml', (text) =>
-      text.replace('podAntiAffinity: spread', 'podAntiAffinity: soft').replace("memory: ''", 'memory: 512Mi'),
+      text
+        .replace('podAntiAffinity: spread', 'podAntiAffinity: soft')
+        .replace("memory: ''", 'memory: 512Mi')
+        .replace('secure: auto', 'secure: false'),
     );
     for (const variant of variants) {
       expect(render({ variant, folder: reusing })).toEqual(render({ variant, folder: former }));
@@ -68,7 +71,7 @@ describeWithHelm('a release of chart 0.8.0 that is upgraded', () => {
 });
 
 describeWithHelm('the path / of an Ingress', () => {
-  const set = { 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' };
+  const set = { secure: false, 'ingress.enabled': true, 'ingress.hosts[0].host': 'a.example.com' };
 
   it.each(['ingress.paths[0]', 'ingress.hosts[0].paths[0]'])('is open only while %s names it', (path) => {
     expect(pathsOf(render({ set: { ...set, [path]: '/' } }))).toEqual(['a.example.com /']);

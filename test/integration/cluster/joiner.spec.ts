@@ -177,5 +177,5 @@ test('the request of a new node expires with its attempt', async () => {
   const time = { logTimeMs: 5000, scope: 'c1/7', retentionMs: 600_000 };
   const target = await member({ status: 409, body: { code: 'EXPIRY_REJECTED', detail: '', ...time } }, joined);
   const { result, lines } = start(target.address);
-  expect([await result, target.expiries, lines]).toEqual([{ clusterId: 'c1' }, ['0', '15000@c1/7'], []]);
+  expect([await result, target.expiries, lines]).toEqual([{ clusterId: 'c1', members: [] }, ['0', '15000@c1/7'], []]);
 });

@@ -66,7 +66,8 @@ it('every sentence and every code of the program that the pages quote is one', (
   expect(sentences.filter((shown) => !exists(shown) && !isOfCheck(shown))).toEqual([]);
   const codes = quoted.filter(
     (each) =>
-      /^[A-Z]+(_[A-Z]+)*$/.test(each) && !/^(RAFTDB_|DATA_|(NODE_OPTIONS|POSTGRES_URL|HADDR|RADDR)$)/.test(each),
+      /^[A-Z]+(_[A-Z]+)*$/.test(each) &&
+      !/^(RAFTDB_|DATA_|(NODE_OPTIONS|PGSSLMODE|POSTGRES_URL|HADDR|RADDR)$)/.test(each),
   );
   expect(codes.length).toBeGreaterThan(3);
   expect(codes.filter((code) => !texts.some(({ text }) => text === code))).toEqual([]);

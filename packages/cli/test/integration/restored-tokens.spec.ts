@@ -71,6 +71,17 @@ afterAll(() => Promise.all([cli.stop(), issuer.stop()]));
 beforeEach(() => start('n'.repeat(40)));
 afterEach(stop);
 
+it('keeps a revoked subject locked out', async () => {
+  const { id } = await create('retired', { binding: { issuer: 'sso', subject: 'retired' } });
+  await admin.request('DELETE', `/token/${id}`);
+  const from = join(cli.folder, 'revoked.backup');
+  await cli.run({ recipient: key.recipient }, (context) => save({ ...context, client: admin }, from));
+  await admin.request('DELETE', `/token/${id}?unbind=true`);
+
+  expect(await run({ tokensOnly: true }, { from })).toMatchObject({ code: 0 });
+  expect(await tokens()).toContainEqual(expect.objectContaining({ id, revoked: true }));
+});
+
 it('shows the tokens and asks, and then the old secrets work under a new root token', async () => {
   expect(await run({ tokens: true, yes: false })).toMatchObject(
     said(2, /app +write app\/.*creates 4 tokens\. Add --yes/s),

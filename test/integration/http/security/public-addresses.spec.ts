@@ -31,7 +31,7 @@ it('a stranger gets the probes and nothing else, whatever it claims', async () =
     expect([url, await statusOf(stranger, url, claims)]).toEqual([url, 403]);
   }
   expect(await statusOf(stranger, '/livez')).toBe(200);
-  expect((await http.app.inject({ url: '/readyz', remoteAddress: stranger })).body).toContain('leader');
+  expect((await http.app.inject({ url: '/readyz', remoteAddress: stranger })).body).toContain('NOT_READY');
 });
 
 it('the networks of the flag, the hosts of --join and the current members are served', async () => {
