@@ -14,6 +14,7 @@ const ours: readonly (readonly [theirs: string, ours: string])[] = [
     'Use "raftctl backup --recipient", or send "Raftdb-Allow: plain" (allowPlain in the client)',
     'Add --recipient, or --allow-plain',
   ],
+  ['with unbind=true', 'with --unbind'],
   ['with level=stale', 'with --level stale'],
   ['Send a token that is valid, as "Authorization: Bearer ID.SECRET".', 'The cluster requires a valid token.'],
   [' The root token is "root." followed by the secret in the root token file.', ''],

@@ -10,7 +10,7 @@ export class BoundTokens {
   private readonly byBinding = new Map<string, Token[]>();
   private readonly byIdentity = new WeakMap<Identity, readonly Token[]>();
 
-  private constructor(table: TokenTable) {
+  private constructor(private readonly table: TokenTable) {
     for (const token of [...table.all()].sort(byPrecedence)) {
       if (token.binding !== undefined) {
         const tokens = this.boundTo(token.binding);
@@ -45,6 +45,17 @@ export class BoundTokens {
   isSuperseded({ id }: Token, name: string): boolean {
     const own = this.byBinding.get(name);
     return own !== undefined && own.find(isUnexpired)?.id !== id;
+  }
+
+  /** Whether this is the only token of a subject whose issuer has a token for a group. */
+  hidesGroups(id: string): boolean {
+    const own = this.table.find(id)?.binding;
+    return (
+      own !== undefined &&
+      'subject' in own &&
+      this.boundTo(own).length === 1 &&
+      [...this.table.all()].some(({ binding }) => binding?.issuer === own.issuer && 'group' in binding)
+    );
   }
 
   boundTo(binding: Binding): Token[] {

@@ -5,6 +5,7 @@ import type { CreatedToken, TokenInfo, TokenList } from '../../shared/protocol/t
 import { KeyValueStore, tokensMax, unbindLevel } from '../../state-machine/index.js';
 import type { Binding, AuthCommand, AuthRefusal, Token } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
+import { BoundTokens } from '../auth/bound-tokens.js';
 import { digestOf } from '../auth/credentials.js';
 import type { RequestContext, Caller } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
@@ -108,8 +109,17 @@ export class TokenService {
     return token === undefined ? { id, rules } : tokenInfo(token);
   }
 
-  revoke(context: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
-    return this.change(context, { kind: 'rights', step: 'remove', id }, retries);
+  async revoke(context: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
+    if (this.store.level < unbindLevel) {
+      await this.barrier.catchUp(context.deadline);
+    }
+    if (this.store.level < unbindLevel && BoundTokens.of(this.store.peek().auth.tokens).hidesGroups(id)) {
+      throw new Problem(
+        'CONFLICT',
+        `Below level ${unbindLevel}, this subject would get the permissions of its groups. Narrow its token instead, or raise the level with POST /cluster/level. To accept that, revoke it with unbind=true. Nothing was changed.`,
+      );
+    }
+    await this.change(context, { kind: 'rights', step: 'remove', id }, retries);
   }
 
   /** Deletes a token even if it is the last one of its subject. Below {@link unbindLevel}, every revocation does. */

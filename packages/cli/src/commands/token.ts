@@ -67,7 +67,7 @@ export function addTokenCommands(program: Command): void {
       withClient<{ readonly unbind?: true }>(async ({ client, output, options }, given = '') => {
         const id = idOf(given);
         const ended = await client.request('DELETE', `/token/${id}${options.unbind ? '?unbind=true' : ''}`);
-        await output.result(ended, () => `Revoked ${id}`);
+        await output.result(ended, () => `Revoked ${id}${options.unbind ? ', and removed its binding' : ''}`);
       }),
     );
   token

@@ -130,6 +130,7 @@ export class TokenController {
     description:
       'The last token of a subject stays in the list as revoked, so that the subject does not get the token of a group.',
     response: revokedTokenSchema,
+    problems: ['CONFLICT'],
   })
   @ApiOption('unbind', 'Also remove the binding of a subject, after which its groups apply.')
   @ApiTokenId()

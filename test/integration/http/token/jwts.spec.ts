@@ -123,9 +123,14 @@ test.each(['revoked', 'expired'] as const)(
   },
 );
 
-test('below level 10, unbinding proposes nothing that the last release cannot read', async () => {
+test('below level 10, a subject moves to a group only by unbinding, with a command that the last release reads', async () => {
   node = await TokenNode.start({ jwtIssuers: issuer.setting() }, 9);
-  const id = await node.bind({ subject: 'first' });
+  const revoke = async (id: string) => (await node.send('DELETE', `/token/${id}`, bearer(node.root))).statusCode;
+  expect(await revoke(await node.bind({ subject: 'first' }))).toBe(200);
+  await node.bind({ group: 'team' });
+  const [rotated, id] = [await node.bind({ subject: 'first' }), await node.bind({ subject: 'first' })];
+  expect([await revoke(rotated), await revoke(id)]).toEqual([200, 409]);
+
   const propose = jest.spyOn(node.http.raft, 'propose');
   expect((await node.send('DELETE', `/token/${id}?unbind=true`, bearer(node.root))).statusCode).toBe(200);
   expect(propose.mock.calls.map(([data]) => decodeCommand(data).command)).toEqual([
