@@ -71,6 +71,7 @@ describe('the URL of a Postgres server', () => {
     'geheim/1',
     'a@/geheim',
     'a@?geheim',
+    'a@geheim/b',
   ])('is refused for the password %s, which is not repeated', (password) => {
     const fault = faultOfPostgresUrl(`postgres://app:${password}@db/app`);
     expect(fault).toContain('write %25 for %, %2F for /, %3F for ?, %23 for #');

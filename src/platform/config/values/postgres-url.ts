@@ -147,7 +147,7 @@ function faultOfAddress(url: URL): string | null {
   }
   // The rest of the password after such a character is read as another part of the URL, and the start of it as the host.
   const isHostOdd = (url.port !== '' && url.username === '') || url.hostname === placeholderHost;
-  const isCut = isHostOdd && url.pathname.includes('@');
+  const isCut = (isHostOdd ? /@/ : /@.*[/:]/).test(url.pathname);
   if (isCut || url.hash.includes('@') || [...url.searchParams.keys()].some((name) => name.includes('@'))) {
     return `it has a "/", "?" or "#" before the host: ${encoded}`;
   }

@@ -307,7 +307,7 @@ describe('POST /join', () => {
 
 describe('GET /status', () => {
   test('shows the node and its settings, secrets masked', async () => {
-    const secretive = { databasePassword: 'canary', databaseUrl: 'postgres://me:canary@db/x' };
+    const secretive = { databasePassword: 'canary', databaseUrl: 'postgres://me:a@canary/b@db/x' };
     const other = await startHttp(secretive as object);
     const { body } = await other.app.inject('/status');
     expect(JSON.parse(body)).toMatchObject({
