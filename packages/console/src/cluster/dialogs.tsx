@@ -9,7 +9,6 @@ import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Checkbox, Select } from '../ui/fields.js';
 import { Notice } from '../ui/notice.js';
-import { collectBackup } from './collect-backup.js';
 
 type ClusterDialogProps = Closable & { readonly cluster: Cluster };
 
@@ -47,6 +46,7 @@ export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
   );
   const level = cluster.leaderId === null ? 'stale' : 'consistent';
   const run = async (): Promise<void> => {
+    const { collectBackup } = await import('./collect-backup.js');
     const { revision, bytes } = await client
       .backup({ level, allowPlain, signal: closing.signal })
       .catch((error: unknown) => {
