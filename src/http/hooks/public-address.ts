@@ -1,4 +1,4 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { SETTINGS } from '../../platform/config/config.module.js';
 import type { Settings } from '../../platform/config/table/settings.js';
@@ -6,6 +6,7 @@ import { unmapped } from '../../platform/config/values/networks.js';
 import { AllowedAddresses } from '../../platform/network/allowed-addresses.js';
 import { Authenticator } from '../../services/auth/authenticator.js';
 import { Problem } from '../../services/context/problem.js';
+import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
 import { credentialsOf } from '../requests/credentials.js';
 import { isPublic } from '../requests/route-policy.decorator.js';
 import type { ResponseSender } from '../responses/response-sender.js';
@@ -15,6 +16,8 @@ import type { RequestHook } from './request-hook.js';
 /** Keeps the internet out while no tokens are required (ADR 43). A Nest guard would run after the body is read. */
 @Injectable()
 export class PublicAddresses {
+  private readonly log = new ThrottledLogger(new Logger('Node'), performance);
+
   constructor(
     private readonly addresses: AllowedAddresses,
     private readonly authenticator: Authenticator,
@@ -31,7 +34,7 @@ export class PublicAddresses {
         if (isAdmitted) {
           done();
         } else {
-          sender.refuse(reply, refusal(unmapped(request.raw.socket.remoteAddress ?? '')));
+          sender.refuse(reply, this.refusal(unmapped(request.raw.socket.remoteAddress ?? '')));
         }
       }, done);
     };
@@ -58,9 +61,11 @@ export class PublicAddresses {
       isPublic(request) || url.startsWith('/docs') || (config.access === 'metrics' && this.settings.metricsOpen);
     return needsNoToken && !this.authenticator.isDisabled;
   }
-}
 
-function refusal(address: string): Problem {
-  const detail = `${address} is a public address, which a cluster that requires no tokens does not serve. Send a valid token, or add the address to --accept-networks on every node. Nothing was changed.`;
-  return new Problem('FORBIDDEN', detail, { members: { address } });
+  private refusal(address: string): Problem {
+    const remedy = 'add it to --accept-networks on every node';
+    this.log.sometimes('warn', 'refused', `the public address ${address} was refused; if it belongs here, ${remedy}`);
+    const detail = `${address} is a public address, and the request has no valid token. To serve that address without one, ${remedy}. Nothing was changed.`;
+    return new Problem('FORBIDDEN', detail, { members: { address } });
+  }
 }

@@ -3,6 +3,7 @@ import { SETTINGS } from '../../platform/config/config.module.js';
 import type { Settings } from '../../platform/config/table/settings.js';
 import { SettingsError } from '../../platform/config/values/messages.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
 import { Periodic } from '../../platform/lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../platform/lifecycle/periodic-task.js';
 import { KeyValueStore, rootActorId, rootTokenId } from '../../state-machine/index.js';
@@ -39,6 +40,7 @@ export class TokenMonitor implements PeriodicTask {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly lifecycle: NodeLifecycle,
     private readonly gateway: Gateway,
     private readonly store: KeyValueStore,
     private readonly secrets: NodeSecrets,
@@ -47,7 +49,7 @@ export class TokenMonitor implements PeriodicTask {
     this.mustReset = settings.rootTokenReset;
   }
 
-  /** After the first run, a node that bootstrapped a cluster alone has its root token. @throws TokenModeMissingError. */
+  /** After the first run, a node that bootstrapped a cluster alone has its root token. */
   async run(): Promise<void> {
     const { rootDigest } = this.secrets;
     if (rootDigest === null || (this.storedDigest === undefined && !(await this.decideMode()))) {
@@ -65,7 +67,7 @@ export class TokenMonitor implements PeriodicTask {
     return this.store.peek().auth.tokens.find(rootTokenId)?.digest;
   }
 
-  /** @returns False if this node cannot catch up. Until it has, the cluster may have a root token that it does not know. */
+  /** @returns False if the node fails, or cannot catch up. Until it has, the cluster may have a root token that it does not know. */
   private async decideMode(): Promise<boolean> {
     try {
       await this.raft.read('consistent', { timeoutMs: proposalTimeoutMs });
@@ -75,7 +77,8 @@ export class TokenMonitor implements PeriodicTask {
     if (this.storedDigest === undefined) {
       const mode = this.store.revision() === 0 ? 'require' : this.settings.tokenMode;
       if (mode === 'refuse') {
-        throw new TokenModeMissingError();
+        this.lifecycle.fail(new TokenModeMissingError());
+        return false;
       }
       this.mustRequire = mode === 'require';
     }

@@ -40,7 +40,7 @@ it('a node refuses to give a cluster with data its first root token, and changes
   first.start(...rootFlags);
   expect(await first.exited()).toBe(2);
   expect(first.output).toMatch(/--token-mode accept.*--token-mode require/);
-  expect(first.output).not.toContain('ready:');
+  expect(first.output).not.toMatch(/ready:|stack/);
 
   first.start();
   await first.ready();

@@ -1,4 +1,4 @@
-import { chmodSync, chownSync, copyFileSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, copyFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { cutKinds } from '../../support/connections/cutting-proxy.js';
@@ -44,7 +44,10 @@ describeWithProc('a node', () => {
         issuer.url = `${scheme}://${proxy.address}`;
         issuers[`issuer${position}`] = { url: issuer.url, audience: 'raftdb', caFile: testbed.caFile };
       }
-      const node = await testbed.node('off', { env: { RAFTDB_JWT_ISSUERS: JSON.stringify(issuers) } });
+      const joinToken = join(testbed.folder, 'join-token');
+      writeFileSync(joinToken, 'j'.repeat(40));
+      const env = { RAFTDB_JWT_ISSUERS: JSON.stringify(issuers), RAFTDB_JOIN_TOKEN_FILE: joinToken };
+      const node = await testbed.node('off', { env });
       await node.untilMetric('jwt_issuer_up', cuts.length);
       expect(node.process.output).toContain('cannot load the keys');
       await node.expectHealthy();

@@ -56,7 +56,6 @@ const certificateCodes = /^ERR_TLS_CERT_ALTNAME_INVALID$|^CERT_|^UNABLE_TO_|SELF
 
 /** How OpenSSL reports that the response to its handshake is no TLS record. */
 const withoutTls = /wrong.version.number|packet.length.too.long/i;
-const plainHttpAdvice = 'Enable TLS at the node, or write http:// before the address to send everything in clear text.';
 
 /** Members of a problem that have their own place in a `RaftdbError`, or say nothing more. */
 const describedMembers = ['type', 'title', 'status', 'detail', 'code', 'requestId'];
@@ -140,7 +139,9 @@ function describeNetwork({ thrown, isAborted }: Extract<Failure, { kind: 'networ
     return [`The certificate of ${origin} is not trusted: ${reason}`, facts, 'no'];
   }
   if (!isAborted && withoutTls.test(`${codeOf(cause)} ${reason}`)) {
-    return [`${origin} serves plain HTTP, not TLS. ${plainHttpAdvice}`, facts, 'no'];
+    const { hostname, port } = new URL(origin);
+    const advice = `Enable TLS at the node, or write http://${hostname}:${port || 443} to send everything in clear text.`;
+    return [`${origin} serves plain HTTP, not TLS. ${advice}`, facts, 'no'];
   }
   const isRefused = isUnsent || (!isAborted && connectCodes.test(codeOf(cause)));
   return [`${origin} is unreachable: ${reason}${dnsNote(thrown)}`, facts, isRefused ? 'no' : 'unknown'];

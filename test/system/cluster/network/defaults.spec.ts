@@ -63,14 +63,14 @@ describeIf(mayLinkMachines)('without options, a caller from the internet gets no
   it('the original commands, which the image runs in the compose file, form a cluster on public addresses', async () => {
     const services = Object.entries(compose.services);
     machines.setHosts(services.map(([name], place) => `192.0.2.${place + 1} ${name}\n`).join(''));
-    await Promise.all(
-      services.map(([name, { command }], place) =>
-        machines.start(place + 1, [node, mainFile, ...command, join(machines.folder, name)]).ready(),
-      ),
+    const members = services.map(([name, { command }], place) =>
+      machines.start(place + 1, [node, mainFile, ...command, join(machines.folder, name)]),
     );
+    await Promise.all(members.map((member) => member.ready()));
     expect(await machines.curl(3, '-X', 'PUT', '-d', '1', '192.0.2.2:8091/key/a')).toMatch(/ 20\d$/);
 
     expect(await stranger()).toMatch(/192\.0\.2\.4 is a public address.*--accept-networks.* 403$/s);
+    await members[0]?.says('the public address 192.0.2.4 was refused');
     const joining = machines.node(4, '-join', '192.0.2.1:8091');
     await joining.says('is a public address');
   });

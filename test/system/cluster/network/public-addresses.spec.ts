@@ -71,8 +71,8 @@ describeIf(mayLinkMachines)('nodes at public addresses', () => {
         RAFTDB_TOKEN: `root.${secret}`,
       });
 
-    await list('192.0.2.1:8091').says(
-      'https://192.0.2.1:8091 serves plain HTTP, not TLS. Enable TLS at the node, or write http://',
+    await list('192.0.2.1').says(
+      'https://192.0.2.1:8091 serves plain HTTP, not TLS. Enable TLS at the node, or write http://192.0.2.1:8091 ',
     );
     expect(await list('http://192.0.2.1:8091').exitCode).toBe(0);
   });

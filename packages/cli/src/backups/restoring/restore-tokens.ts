@@ -27,7 +27,7 @@ export async function planTokens(
   const ids = new Set(existing.map(({ id }) => id));
   if (!ids.has(rootTokenId)) {
     throw new CommandFailure(
-      'This cluster cannot have tokens, because it has no root token. Start its nodes with --root-token-file. Nothing was changed.',
+      'This cluster cannot have tokens, because it has no root token. Start its nodes with --root-token-file and --token-mode. Nothing was changed.',
       exitCodes.refused,
     );
   }
