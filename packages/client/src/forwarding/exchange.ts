@@ -1,4 +1,3 @@
-import { allowHeader } from '../../../../src/shared/protocol/backups.js';
 import { expiryHeader, logTimeHeader } from '../../../../src/shared/protocol/expiry.js';
 import { retentionMarginMs } from '../../../../src/shared/protocol/retries.js';
 import { assert } from '../../../../src/shared/lib/assert.js';
@@ -43,7 +42,7 @@ export interface WholeResponse extends ForwardedResponse {
 const requestHeaders = [
   ...['content-type', 'content-encoding', 'if-match', 'if-none-match', 'last-event-id'],
   ...['idempotency-age', 'idempotency-retention', expiryHeader, clusterIdHeader, 'raftdb-last-attempt'],
-  ...['x-request-id', 'traceparent', 'tracestate', allowHeader],
+  ...['x-request-id', 'traceparent', 'tracestate'],
 ];
 
 const responseHeaders = [
