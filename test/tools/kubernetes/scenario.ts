@@ -40,7 +40,7 @@ export async function install({ shell, writer }: Context, values: object = {}): 
 /** Writes the manual's values file, with the change that it names for a single machine. */
 export async function writeSecuredValues(shell: Namespace): Promise<void> {
   await shell.run(...manual('kubernetes#Install'));
-  edit(shell, { podAntiAffinity: 'spread' });
+  edit(shell, { podAntiAffinity: undefined });
 }
 
 /** Installs the chart as the manual does. */

@@ -25,7 +25,7 @@ export const defaults: Scenario = {
 };
 
 export const securingUpgrade: Scenario = {
-  name: 'securing-upgrade',
+  name: 'open-upgrade',
   needs: ['previous-image', 'previous-chart'],
   async run(context) {
     const { shell, steps, writer, options } = context;
