@@ -79,7 +79,7 @@ async function overwrite(scene: Scene): Promise<void> {
 }
 
 async function backup({ client, data }: Scene): Promise<void> {
-  const response = await fetch(`${client.url}/backup?timeout=30s`);
+  const response = await fetch(`${client.url}/backup?timeout=30s`, { headers: { 'raftdb-allow': 'plain' } });
   if (!response.ok) {
     throw new Error(`GET /backup got ${response.status}: ${await response.text()}`);
   }

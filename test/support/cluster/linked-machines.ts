@@ -45,15 +45,15 @@ export class Machine {
     return machines;
   }
 
-  /** Machines that reach each other and this process, which must run in a new network namespace. */
+  /** Machines in a private network that reach each other and this process, which must run in a new network namespace. */
   static async onBridge(count: number): Promise<Machine[]> {
     assert.ok(Object.keys(networkInterfaces()).length === 0, 'this process is not in a new network namespace');
     const ip = (...args: readonly string[]): Promise<unknown> => promisify(execFile)('ip', args);
     await ip('link', 'set', 'dev', 'lo', 'up');
     await ip('link', 'add', 'name', 'bridge0', 'up', 'type', 'bridge');
-    await ip('address', 'add', '192.0.2.254/24', 'dev', 'bridge0');
+    await ip('address', 'add', '10.0.2.254/24', 'dev', 'bridge0');
     const attach = async (number: number): Promise<Machine> => {
-      const machine = await Machine.start(`192.0.2.${number}`);
+      const machine = await Machine.start(`10.0.2.${number}`);
       await machine.run('ip', ...addLink, `port${number}`, 'netns', String(process.pid));
       await ip('link', 'set', 'dev', `port${number}`, 'master', 'bridge0', 'up');
       await machine.bringUp();
