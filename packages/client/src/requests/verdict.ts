@@ -139,12 +139,16 @@ function describeNetwork({ thrown, isAborted }: Extract<Failure, { kind: 'networ
     return [`The certificate of ${origin} is not trusted: ${reason}`, facts, 'no'];
   }
   if (!isAborted && withoutTls.test(`${codeOf(cause)} ${reason}`)) {
-    const { hostname, port } = new URL(origin);
-    const advice = `Enable TLS at the node, or write http://${hostname}:${port || 443} to send everything in clear text.`;
-    return [`${origin} serves plain HTTP, not TLS. ${advice}`, facts, 'no'];
+    return [withoutTlsText(origin), facts, 'no'];
   }
   const isRefused = isUnsent || (!isAborted && connectCodes.test(codeOf(cause)));
   return [`${origin} is unreachable: ${reason}${dnsNote(thrown)}`, facts, isRefused ? 'no' : 'unknown'];
+}
+
+/** It names the port, because an address with a scheme has another default one. */
+function withoutTlsText(origin: string): string {
+  const { hostname, port } = new URL(origin);
+  return `${origin} serves plain HTTP, not TLS. Enable TLS at the node, or write http://${hostname}:${port || 443} to send everything in clear text.`;
 }
 
 /** The message of `fetch` names no cause. */
