@@ -8,6 +8,7 @@ import type { Credentials } from '../../services/auth/credentials.js';
 import { HttpCaller, isWrite } from '../requests/api-request.js';
 import { AllowedHosts } from './allowed-hosts.js';
 import { credentialsOf } from '../requests/credentials.js';
+import { needsNoToken } from '../requests/route-policy.decorator.js';
 
 /** Authenticates every request, by the access that its route declares. */
 @Injectable()
@@ -38,10 +39,11 @@ export class TokenGuard implements CanActivate {
   }
 
   private admit(request: FastifyRequest, credentials: Credentials | null): boolean | Promise<boolean> {
-    const { access = 'admin', isPublic = false } = request.routeOptions.config;
-    if (isPublic || (access === 'metrics' && this.settings.metricsOpen)) {
+    const { config } = request.routeOptions;
+    if (needsNoToken(config, this.settings.metricsOpen)) {
       return true;
     }
+    const { access = 'admin' } = config;
     if (credentials !== null && access === 'member' && this.authenticator.isNode(credentials)) {
       request.isMember = true;
       return true;

@@ -8,7 +8,7 @@ import { Authenticator } from '../../services/auth/authenticator.js';
 import { Problem } from '../../services/context/problem.js';
 import { ThrottledLogger } from '../../shared/lib/throttled-logger.js';
 import { credentialsOf } from '../requests/credentials.js';
-import { isPublic } from '../requests/route-policy.decorator.js';
+import { needsNoToken } from '../requests/route-policy.decorator.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import { isCertifiedOrProbe } from './client-certificate.js';
 import type { RequestHook } from './request-hook.js';
@@ -57,9 +57,8 @@ export class PublicAddresses {
   /** A cluster with optional tokens serves what it would serve with required ones, such as the page on which to sign in. */
   private isOpenToAll(request: FastifyRequest): boolean {
     const { url = '', config } = request.routeOptions;
-    const needsNoToken =
-      isPublic(request) || url.startsWith('/docs') || (config.access === 'metrics' && this.settings.metricsOpen);
-    return needsNoToken && !this.authenticator.isDisabled;
+    const isOpen = needsNoToken(config, this.settings.metricsOpen) || url.startsWith('/docs');
+    return isOpen && !this.authenticator.isDisabled;
   }
 
   private refusal(address: string): Problem {

@@ -26,7 +26,7 @@ export interface RoutePolicyOptions {
   readonly isForProbes?: boolean;
   /** Default: `admin`. */
   readonly access?: RouteAccess;
-  /** Whether it needs no authentication; see {@link isPublic}. */
+  /** Whether it needs no authentication; see {@link needsNoToken}. */
   readonly isPublic?: boolean;
   /** Default: see {@link clientLimitOf}. */
   readonly clientLimit?: RouteLimit;
@@ -44,9 +44,9 @@ export function RoutePolicy(policy: RoutePolicyOptions): MethodDecorator {
   return RouteConfig(policy);
 }
 
-/** Whether a guard must accept the request without authentication. */
-export function isPublic(request: FastifyRequest): boolean {
-  return request.routeOptions.config.isPublic === true;
+/** Whether a route is served without authentication even if tokens are required. */
+export function needsNoToken({ isPublic, access }: RoutePolicyOptions, metricsOpen: boolean): boolean {
+  return isPublic === true || (access === 'metrics' && metricsOpen);
 }
 
 /**

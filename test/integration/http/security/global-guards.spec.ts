@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
 import { makeDocument } from '../../../../src/http/openapi/openapi.js';
-import { isPublic } from '../../../../src/http/requests/route-policy.decorator.js';
+import { needsNoToken } from '../../../../src/http/requests/route-policy.decorator.js';
 import { startHttp } from '../../../support/http/http-harness.js';
 import type { HttpHarness } from '../../../support/http/http-harness.js';
 
@@ -21,7 +21,7 @@ type Method = 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';
 class NobodyPasses implements CanActivate {
   canActivate(context: ExecutionContext): boolean {
     const request = context.switchToHttp().getRequest<FastifyRequest>();
-    if (isPublic(request)) {
+    if (needsNoToken(request.routeOptions.config, false)) {
       return true;
     }
     const error = errors[String(request.headers['x-refuse'])];
