@@ -58,9 +58,9 @@ export function readRestore([command, file, ...flags]: readonly string[]): Comma
   if (file === undefined || file.startsWith('-')) {
     throw new SettingsError('restore takes the file of a backup first: raftd restore FILE --id NAME DATA_DIR');
   }
-  const others = flags.filter((flag) => !/^--?allow-open$/.test(flag));
+  const { isGiven: allowsOpen, rest: others } = takeSwitch(flags, 'allow-open');
   const { bump, rest } = takeBump(others);
-  return { request: { file, bump, allowsOpen: others.length < flags.length }, args: rest };
+  return { request: { file, bump, allowsOpen }, args: rest };
 }
 
 /**
@@ -112,7 +112,7 @@ export function readRecover([command, ...flags]: readonly string[]): Command<Rec
   if (command !== 'recover') {
     return null;
   }
-  const unforced = flags.filter((flag) => !/^--?force$/.test(flag));
+  const { isGiven: isForced, rest: unforced } = takeSwitch(flags, 'force');
   const { bump, rest: others } = takeBump(unforced);
   const { text, rest } = takeFlag(others, 'keep');
   const [first, ...more] = text?.split(',').map(readMember) ?? [];
@@ -130,7 +130,7 @@ export function readRecover([command, ...flags]: readonly string[]): Command<Rec
     throw new SettingsError(`--keep names ${first.id} first: the data must belong to that node, not to ${id}`);
   }
   return {
-    request: { keep, bump, isForced: unforced.length < flags.length },
+    request: { keep, bump, isForced },
     args: id === null ? ['-id', first.id, ...rest] : rest,
   };
 }
@@ -141,6 +141,15 @@ function readMember(text: string): KeptMember {
     throw new SettingsError('--keep takes NAME=HOST:PORT, several separated by commas, an IPv6 address in brackets');
   }
   return { id, httpAddr };
+}
+
+/** Takes a flag without a value, with one dash or two, out of the arguments. */
+function takeSwitch(
+  args: readonly string[],
+  name: string,
+): { readonly isGiven: boolean; readonly rest: readonly string[] } {
+  const rest = args.filter((arg) => arg !== `-${name}` && arg !== `--${name}`);
+  return { isGiven: rest.length < args.length, rest };
 }
 
 /**
