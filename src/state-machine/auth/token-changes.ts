@@ -1,4 +1,4 @@
-import { isRevoked, revokedEndsMs } from '../../shared/rules/revoked-token.js';
+import { isOfSubject, isRevoked, revokedEndsMs } from '../../shared/rules/revoked-token.js';
 import { rootTokenId, tokensMax } from '../commands/auth-commands.js';
 import type { AuthCommand, AuthRefusal, Token } from '../commands/auth-commands.js';
 import { unbindLevel } from '../commands/levels.js';
@@ -68,7 +68,7 @@ function changeOne(
 /** A subject that lost its last token would get that of a group, which may allow more. So one stays, as a revoked one. */
 function remove(table: TokenTable, tokens: readonly Token[], level: number): TokenTable {
   let rest = tokens.reduce((others, { id }) => others.without(id), table);
-  if (level < unbindLevel) {
+  if (level < unbindLevel || !tokens.some(isOfSubject)) {
     return rest;
   }
   const bound = new Set([null, ...Array.from(rest.all(), subjectOf)]);
