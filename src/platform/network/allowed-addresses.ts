@@ -67,20 +67,23 @@ export class AllowedAddresses {
   }
 
   /** Whether a connection comes from a member, a host of `--join` or one in the hosts file. The first match ends the wait. */
-  async lookUp(connection: Connection): Promise<boolean> {
+  lookUp(connection: Connection): Promise<boolean> {
     const address = canonicalIp(connection.remoteAddress ?? '');
     const sources = [
       this.cached(hostsFile, addressesInHostsFile),
       ...[...this.members, ...this.join].map((target) => this.cached(target, addressesOf)),
     ];
-    const matches = sources.map(async (source) => {
-      if (address === null || !(await source).has(address)) {
-        throw new Error('no match');
-      }
-      this.allowed.add(connection);
-      return true;
+    return new Promise((resolve) => {
+      const checks = sources.map(async (source) => {
+        if (address !== null && (await source).has(address)) {
+          this.allowed.add(connection);
+          resolve(true);
+        }
+      });
+      void Promise.all(checks).then(() => {
+        resolve(false);
+      });
     });
-    return Promise.any(matches).catch(() => false);
   }
 
   private cached(source: string, read: (source: string) => Promise<string[]>): Promise<ReadonlySet<string | null>> {
