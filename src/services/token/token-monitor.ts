@@ -96,8 +96,11 @@ export class TokenMonitor implements PeriodicTask {
 
   private async giveRoot(digest: string): Promise<void> {
     const isReset = this.mustReset;
-    const isNeeded = isReset || this.storedDigest === undefined;
-    if (isNeeded && (await this.propose({ kind: 'rights', step: 'root', digest, replaces: isReset })) && isReset) {
+    if (!isReset && this.storedDigest !== undefined) {
+      return;
+    }
+    const isApplied = await this.propose({ kind: 'rights', step: 'root', digest, replaces: isReset });
+    if (isApplied && isReset) {
       this.mustReset = false;
       this.logger.warn('the root token was replaced by that of --root-token-file');
     }
