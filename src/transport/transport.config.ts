@@ -19,6 +19,7 @@ function transportOptions(settings: Settings, { peers: certificates }: NodeTls):
     bindPort,
     frameBytesMax,
     outboxBytesMax,
+    outboxAgeMaxMs: 5000,
     dialTimeoutMs,
     dialBackoffMaxMs,
     helloTimeoutMs,

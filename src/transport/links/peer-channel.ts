@@ -10,7 +10,7 @@ import { encodeMessage } from '../wire/message-codec.js';
 import { Outbox } from './outbox.js';
 import type { PeerTarget } from './peer-directory.js';
 import type { PeerStats } from './peer-stats.js';
-import { dialBackoffFirstMs, outboxAgeMaxMs, outboxMessagesMax, stableAfterMs } from './transport-options.js';
+import { dialBackoffFirstMs, outboxMessagesMax, stableAfterMs } from './transport-options.js';
 import type { TransportOptions } from './transport-options.js';
 
 /** Shared by all connections that this node dials. */
@@ -65,7 +65,7 @@ export class PeerChannel {
     const { options, stats } = context;
     this.backoff = new Backoff({ firstMs: dialBackoffFirstMs, maxMs: options.dialBackoffMaxMs }, Math);
     this.outbox = new Outbox(
-      { bytesMax: options.outboxBytesMax, messagesMax: outboxMessagesMax, ageMaxMs: outboxAgeMaxMs },
+      { bytesMax: options.outboxBytesMax, messagesMax: outboxMessagesMax, ageMaxMs: options.outboxAgeMaxMs },
       stats,
     );
   }

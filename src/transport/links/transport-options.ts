@@ -10,6 +10,8 @@ export interface TransportOptions {
   readonly frameBytesMax: number;
   /** Bytes that wait to be sent to one peer. */
   readonly outboxBytesMax: number;
+  /** A message that waited longer is dropped: its sender has given up or repeated it. */
+  readonly outboxAgeMaxMs: number;
   /** How long a connection may take to come up. A lookup that takes longer serves a later dial. */
   readonly dialTimeoutMs: number;
   /** Longest pause between two dials of a peer. */
@@ -40,9 +42,6 @@ export const socketBytesMax = 1024 * 1024;
 
 /** Messages that wait to be sent to one peer. */
 export const outboxMessagesMax = 65_536;
-
-/** A message that waited longer, in milliseconds, is dropped: its sender has given up or repeated it. */
-export const outboxAgeMaxMs = 5000;
 
 /** First pause after a failed dial; it doubles up to `dialBackoffMaxMs`. */
 export const dialBackoffFirstMs = 50;

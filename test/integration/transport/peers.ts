@@ -29,7 +29,8 @@ const testOptions: TransportOptions = {
   frameBytesMax: 8 * 1024 * 1024,
   outboxBytesMax: 64 * 1024 * 1024,
   dialBackoffMaxMs: 100,
-  // Longer than a test waits, so that they never close a connection in place of the check under test.
+  // Longer than a test waits, so that they never drop a message or close a connection in place of the check under test.
+  outboxAgeMaxMs: 600_000,
   dialTimeoutMs: 600_000,
   helloTimeoutMs: 600_000,
   frameTimeoutMs: 600_000,
