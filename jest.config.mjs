@@ -53,7 +53,8 @@ export default {
   maxWorkers: '100%',
   // Tests run in child processes, also where there is only one: Node can deadlock when a process that has compiled and
   // collected much ends by itself (nodejs/node#54918). Jest ends its children, and waits for none of them.
-  workerIdleMemoryLimit: '2GB',
+  // A worker's heap grows with each file. With 1.5 GB, collecting it takes seconds, which tests on real time cannot spare.
+  workerIdleMemoryLimit: '512MB',
   // A worker that has run a hundred files takes longer to end than the half second that Jest gives it by default.
   workerGracefulExitTimeout: 30_000,
 };
