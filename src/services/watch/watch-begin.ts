@@ -16,9 +16,9 @@ export interface WatchRequest {
   readonly subscription: Subscription;
   /** The lock whose holder is followed, instead of keys; null: none. */
   readonly lock: string | null;
-  /** The client has everything up to this revision; null: it begins now. */
+  /** The changes begin after this revision; null: now. */
   readonly cursor: number | null;
-  /** Whether the present keys come first. */
+  /** Whether the keys as of that revision come first. */
   readonly isInitial: boolean;
   readonly freshness: Freshness;
   /** Whether a cursor outside the history gets the event `gone` instead of an error. */
@@ -45,7 +45,7 @@ export class WatchBegin {
       return { revision, withPresent: isInitial };
     }
     if (cursor <= revision && cursor >= this.store.read().keyspace.oldestRevision) {
-      return { revision: cursor, withPresent: false };
+      return { revision: cursor, withPresent: isInitial };
     }
     if (isGoneAnEvent) {
       return { revision: nowhere, withPresent: false };

@@ -32,18 +32,33 @@ export function watchOptions({ query, headers }: ApiRequest): WatchOptions {
   const given = lastEventId(headers['last-event-id']) ?? query.revision('since');
   // A stream of holders begins with the present one, whatever its reader knows.
   const cursor = lock !== null && waitMs === null ? null : given;
+  const initialRevision = initialRevisionOf(query);
   return {
     subscription: lock === null ? keySubscription(query, form) : holderSubscription(lock, form),
     lock,
-    cursor,
+    cursor: cursor ?? initialRevision,
     isInitial: cursor === null && query.flag('initial'),
     waitMs,
     form,
     hasHeartbeats: accept.replace(/[\s"]/g, '').includes(`;${heartbeatParameter}`),
-    freshness: freshnessOf(query),
+    freshness: watchFreshness(query),
     // An `EventSource` gives up for good at any status but 200.
     isGoneAnEvent: form === 'sse' && accept.includes('text/event-stream'),
   };
+}
+
+/** @throws Problem INVALID_PARAMETER. */
+function initialRevisionOf(query: ApiRequest['query']): number | null {
+  const revision = query.revision('revision');
+  if (revision !== null && !query.flag('initial')) {
+    throw invalid('revision selects the keys that initial=true sends. To begin after a revision, use since.');
+  }
+  return revision;
+}
+
+/** Like `since`, a `revision` that the store has not reached is refused instead of awaited. */
+function watchFreshness(query: ApiRequest['query']): WatchRequest['freshness'] {
+  return { ...freshnessOf(query), minRevision: query.revision('min-revision') ?? 0 };
 }
 
 function keySubscription(query: ApiRequest['query'], form: EventForm): Subscription {

@@ -45,6 +45,11 @@ export function ApiWatch(): MethodDecorator {
     ),
     ApiOption('since', 'Starts after this revision instead of now. Overrides `initial`.', revisionParameter),
     ApiOption('initial', 'Sends the existing keys first.', { type: 'boolean', example: true }),
+    ApiOption(
+      'revision',
+      'With `initial`: sends the keys as of this revision, and then the changes since.',
+      revisionParameter,
+    ),
     ApiOption('previous', 'Adds the previous value to each change.'),
     ApiOption('keysOnly', 'Omits the values.'),
     ApiOption(

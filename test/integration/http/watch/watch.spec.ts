@@ -137,6 +137,19 @@ describe('a stream of events', () => {
     follower.close();
   });
 
+  test('sends the keys of an earlier revision first, and then the changes since', async () => {
+    const revision = await put('a', '1');
+    await put('a', '2');
+    const follower = await follow(`?key=a&initial=true&revision=${revision}`);
+    expect(await follower.next()).toMatchObject({ revision, more: true, changes: [{ value: 1 }] });
+    expect(await follower.next()).toEqual({ event: 'synced', id: revision, revision });
+    expect(await follower.next()).toMatchObject({ revision: revision + 1, changes: [{ value: 2 }] });
+    follower.close();
+    for (const query of [`revision=${revision}`, `initial=true&revision=${revision + 2}`]) {
+      expect((await fetch(`${origin}/watch?${query}`)).status).toBe(400);
+    }
+  });
+
   test('goes on after the last event that a browser names, whatever the address says', async () => {
     const revision = await put('a', '1');
     await put('a', '2');
