@@ -7,12 +7,15 @@ import type { CommandLineOutcome } from './platform/config/reading/command-line.
 import { takeFlag } from './platform/config/reading/offline-commands.js';
 import { setHeapFlags } from './raftd/process/heap-flags.js';
 import { outliveReaders } from './platform/process/stdio-errors.js';
-import { exitOnStopSignals, handleOtherSignals, stopWithShellOfNpm } from './raftd/process/signals.js';
+import { exitOnStopSignals } from './raftd/process/signals.js';
+import { ignoreHangUp, ignoreUserSignals, stopWithShellOfNpm } from './shared/io/signals.js';
 import { prepareWorker } from './storage/sqlite/prepared-worker.js';
 
 // Modules that load Nest are imported where they are used, because that takes most of a start.
 outliveReaders();
-handleOtherSignals();
+// SIGQUIT keeps its meaning: the process ends at once, with a core dump if the system writes them.
+ignoreHangUp();
+ignoreUserSignals();
 const args = process.argv.slice(2);
 const commandLine = await readCommandLine(args, process.env);
 Object.assign(process.env, commandLine.environment);
@@ -57,7 +60,7 @@ async function run(accepted: Extract<CommandLineOutcome, { kind: 'run' }>): Prom
     // The modules of the worker are loaded at the same time as those of the node.
     prepareWorker({ dataDir: settings.dataDir });
   }
-  stopWithShellOfNpm();
+  stopWithShellOfNpm(/'?raftd'?|node [^&|;]*dist[/\\]main\.js/);
   const handOverSignals = exitOnStopSignals();
   await logNotes(accepted);
   const { runNode } = await import('./raftd/run-node.js');

@@ -7,7 +7,8 @@ import { exitProcess } from './process/exit-process.js';
 import { onLostReader, unblockTerminals } from '../platform/process/stdio-errors.js';
 import { createLogger } from '../platform/process/node-logger.js';
 import { NodeSupervisor } from './node-supervisor.js';
-import { onOtherSignal, shutDownOnSignals } from './process/signals.js';
+import { onOtherSignal } from '../shared/io/signals.js';
+import { shutDownOnSignals } from './process/signals.js';
 
 /** Runs one node as this process, which exits when the node stops or fails. */
 export function runNode(settings: Settings): void {

@@ -1,8 +1,8 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { ByteBudget } from '../../shared/io/byte-budget.js';
+import { closeUnparsed } from '../../shared/io/close-unparsed.js';
 import { SHORT_QUEUE_MAX } from '../connections/connection.js';
 import type { Connection } from '../connections/connection.js';
-import { closeUnparsed } from '../connections/node-internals.js';
 
 /**
  * The memory of a parsed request that waits, in bytes. One read from a connection can contain two thousand requests.

@@ -9,11 +9,11 @@ import { connect as connectSecurely } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import {
   acceptedBytesOf,
-  closeUnparsed,
   descriptorOf,
   isWriteBlocked,
   pendingResponseOf,
 } from '../../../../src/http/connections/node-internals.js';
+import { closeUnparsed } from '../../../../src/shared/io/close-unparsed.js';
 import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { listenOnLoopback } from '../../../support/ports.js';
 
