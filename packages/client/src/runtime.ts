@@ -61,7 +61,8 @@ function nowMs(): number {
 }
 
 function setTimer(callback: () => void, ms: number): Cancel {
-  const timer = setTimeout(callback, Math.min(Math.ceil(ms), timerMsMax));
+  // Node prints a warning for a time that has passed.
+  const timer = setTimeout(callback, Math.max(0, Math.min(Math.ceil(ms), timerMsMax)));
   return () => {
     clearTimeout(timer);
   };
@@ -77,7 +78,7 @@ function afterTurn(callback: () => void): void {
 }
 
 function setAlarm(callback: () => void, atMs: number): Cancel {
-  const arm = (): Cancel => setTimer(check, Math.max(0, Math.min(alarmCheckMs, atMs - nowMs())));
+  const arm = (): Cancel => setTimer(check, Math.min(alarmCheckMs, atMs - nowMs()));
   const check = (): void => {
     if (nowMs() >= atMs) {
       callback();
