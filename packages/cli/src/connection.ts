@@ -1,9 +1,11 @@
 import { RaftdbClient } from '../../client/src/index.js';
 import type { ClientOptions } from '../../client/src/index.js';
 import { durationMs } from '../../client/src/duration.js';
+import { AttemptNotes } from './attempt-notes.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { exactJson } from '../../client/src/exact-json.js';
-import { readFlagFile, readProfile, readTokenFile, tokenFileReader, tokenOf } from './settings-files.js';
+import { followingTokenFile, followTlsFiles } from './followed-files.js';
+import { readFlagFile, readProfile, readTokenFile, tokenOf } from './settings-files.js';
 
 /** How the nodes are reached. Each comes from a flag, else from a variable, else from a profile. */
 export interface ConnectionOptions {
@@ -34,13 +36,16 @@ export const defaultEndpoints = 'localhost:8091';
 /** @param interrupted - Once it has aborted, no retry is announced: raftctl is about to exit. */
 export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal): RaftdbClient {
   const options = clientOptions(flags, interrupted);
-  const { token, tokenFile } = completed(flags);
-  const isFromFile = token === undefined && tokenFile !== undefined && options.token !== undefined;
-  return new RaftdbClient({
-    ...options,
-    token: (isFromFile ? tokenFileReader(tokenFile) : undefined) ?? options.token,
+  const { token, tokenFile, cacert, cert, key } = completed(flags);
+  const isFromFile = token === undefined && tokenFile !== undefined;
+  const client = new RaftdbClient({
+    ...(isFromFile ? followingTokenFile(options, tokenFile) : options),
     limitsTokenWait: true,
   });
+  if (options.tls !== undefined) {
+    void followTlsFiles(client, { ca: cacert, cert, key }, options.tls);
+  }
+  return client;
 }
 
 export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSignal): ClientOptions {
@@ -56,31 +61,15 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
   if (hasTls && token !== undefined) {
     refusePlainHttp(endpoints);
   }
-  const endpointCount = endpoints.split(',').length;
-  const failed = new Set<string>();
-  let wasLimited = false;
+  const notes = new AttemptNotes({
+    endpointCount: endpoints.split(',').length,
+    hasTokenFile: options.tokenFile !== undefined,
+    interrupted,
+  });
   return {
     endpoints,
     json: exactJson,
-    onAttempt: ({ endpoint, status, code }) => {
-      if (code === 'TOO_MANY_REQUESTS' && !wasLimited) {
-        wasLimited = true;
-        process.stderr.write(`${endpoint} is limiting this client. Backing off.\n`);
-      }
-      // A single node that is down is no news: another one answers.
-      if (status === null && code !== 'INVALID_PARAMETER' && !failed.has(endpoint) && interrupted?.aborted !== true) {
-        failed.add(endpoint);
-        if (failed.size === endpointCount) {
-          process.stderr.write(`No node is responding: ${[...failed].join(', ')}. Retrying.\n`);
-        }
-      }
-      if (status !== null) {
-        if (failed.size === endpointCount) {
-          process.stderr.write(`${endpoint} is responding again.\n`);
-        }
-        failed.clear();
-      }
-    },
+    onAttempt: notes.record,
     token,
     tls: hasTls ? tls : undefined,
     timeoutMs: timeout === undefined ? undefined : durationMs('--timeout', timeout),

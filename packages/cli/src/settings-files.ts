@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isBareRootSecret } from '../../../src/shared/protocol/tokens.js';
@@ -25,14 +25,6 @@ export function readTokenFile(file: string): string | undefined {
     return undefined;
   }
   return tokenOf(text, name);
-}
-
-/** Reads a token file again. Undefined for a pipe, which can be read only once. */
-export function tokenFileReader(file: string): (() => string) | undefined {
-  const name = `--token-file ${file}`;
-  return statSync(expanded(file)).isFile()
-    ? () => tokenOf(decodeSettings(readFlagFile('--token-file', file), name), name)
-    : undefined;
 }
 
 /** Accepts `ID.SECRET`, a JWT, or the bare root secret. */
@@ -98,7 +90,7 @@ function settingOf(option: string, value: unknown, place: string): string {
 }
 
 /** No shell expands `~/` in a profile. */
-function expanded(file: string): string {
+export function expanded(file: string): string {
   return /^~[/\\]/.test(file) ? join(homedir(), file.slice(2)) : file;
 }
 

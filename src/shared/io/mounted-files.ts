@@ -11,6 +11,21 @@ export function readMountedFile(path: string, onHang?: HangListener): Promise<Bu
   return queue.run(path, () => readFile(path), onHang);
 }
 
+/** Reads one file repeatedly. A call on a hung volume keeps waiting, so a slow file still yields its content. Further calls throw. */
+export function mountedFileReader(path: string): () => Promise<Buffer> {
+  let hang: Error | null = null;
+  return async () => {
+    if (hang !== null) {
+      throw hang;
+    }
+    return readMountedFile(path, (error) => {
+      hang = error;
+    }).finally(() => {
+      hang = null;
+    });
+  };
+}
+
 /** As {@link readMountedFile}. It also throws if the file is not text. */
 export async function readMountedText(path: string): Promise<string> {
   const text = decodeFileText(await readMountedFile(path));

@@ -51,6 +51,25 @@ it('reports each outage of all nodes once, and its end', () => {
   written.mockRestore();
 });
 
+it('reports only the first outages of a node that fails every other attempt', () => {
+  set({});
+  const written = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const { onAttempt } = clientOptions({ endpoints: 'a' });
+  for (let attempt = 1; attempt <= 1000; attempt += 1) {
+    onAttempt?.({
+      method: 'GET',
+      route: 'key',
+      endpoint: 'a',
+      attempt,
+      status: attempt % 2 ? null : 200,
+      code: null,
+      ms: 0,
+    });
+  }
+  expect(written.mock.calls).toHaveLength(20);
+  written.mockRestore();
+});
+
 it('a flag that is empty leaves the variable as it is', () => {
   set({ RAFTDB_ENDPOINTS: 'host-02' });
   expect(completed({ endpoints: '' })).toMatchObject({ endpoints: 'host-02' });

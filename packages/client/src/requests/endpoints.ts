@@ -19,7 +19,7 @@ interface EndpointOptions {
 export class Endpoints {
   /** Whether a node has responded at one of them. */
   isConfirmed = false;
-  private readonly urls: readonly URL[];
+  readonly urls: readonly URL[];
   private place: number;
   private keptForRenewals: URL | null = null;
 

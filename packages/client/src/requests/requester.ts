@@ -2,6 +2,7 @@ import type { RaftdbError } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
+import type { TlsOptions } from '../transport/transport.js';
 import { parseWithBytes } from '../values/wire-form.js';
 import { AttemptLoop } from './attempts/attempt-loop.js';
 import type { LoopContext } from './attempts/attempt-loop.js';
@@ -123,6 +124,11 @@ export class Requester {
   /** Whether a node has ever responded, which shows that the addresses are right. */
   get hasReachedNode(): boolean {
     return this.options.endpoints.isConfirmed;
+  }
+
+  /** For raftctl, which follows its files. */
+  replaceTls(tls: TlsOptions): void {
+    this.options.transport.replaceTls?.(tls);
   }
 
   newIdempotencyKey(): string {

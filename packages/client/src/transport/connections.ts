@@ -4,6 +4,7 @@ import { request as httpsRequest } from 'node:https';
 import type { LookupFunction, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createSecureContext } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import { socketLookup } from '../../../../src/shared/io/name-resolver.js';
 import { keyPairIn, trustAnchorsIn } from '../../../../src/shared/io/pem.js';
 import { AddressOrder } from './address-order.js';
@@ -40,7 +41,10 @@ export class Connections {
     const host = hostname.startsWith('[') ? hostname.slice(1, -1) : hostname;
     this.address = { authority, host, port, prefix: pathname === '/' ? '' : pathname };
     const lookup = socketLookup((addresses) => this.order.next(addresses));
-    this.agent = protocol === 'https:' ? httpsAgent(tls, lookup) : httpAgent(connect, lookup);
+    this.agent =
+      protocol === 'https:'
+        ? new TlsAgent({ keepAlive: true, lookup, secureContext: secureContextOf(tls) })
+        : httpAgent(connect, lookup);
     // An agent pools its connections by this name.
     this.agent.getName = (options?: GroupedOptions): Group => options?.group ?? 'shared';
   }
@@ -100,6 +104,14 @@ export class Connections {
     }
   }
 
+  /** Closes each connection once its request has ended. */
+  retire(): void {
+    this.agent.maxFreeSockets = 0;
+    for (const socket of [...this.idle('shared'), ...this.idle('renewals')]) {
+      socket.destroy();
+    }
+  }
+
   close(): void {
     this.agent.destroy();
   }
@@ -133,12 +145,10 @@ function httpAgent(connect: (() => Duplex) | undefined, lookup: LookupFunction):
   return agent;
 }
 
-/** An empty option counts as missing, as in Node. @throws CertificateError. */
-function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions, lookup: LookupFunction): TlsAgent {
+/** Without it, Node parses the certificates for each connection. An empty option counts as missing. @throws CertificateError. */
+export function secureContextOf({ ca = '', cert = '', key = '' }: TlsOptions): SecureContext {
   const names = { cert: 'the TLS option "cert"', key: 'the TLS option "key"' };
   const pair = cert.length === 0 && key.length === 0 ? undefined : keyPairIn(names, { cert, key });
   const anchors = ca.length === 0 ? undefined : trustAnchorsIn('the TLS option "ca"', ca);
-  // Otherwise Node parses the certificates for each connection.
-  const secureContext = createSecureContext({ ca: anchors, cert: pair?.cert, key: pair?.key });
-  return new TlsAgent({ keepAlive: true, lookup, secureContext });
+  return createSecureContext({ ca: anchors, cert: pair?.cert, key: pair?.key });
 }

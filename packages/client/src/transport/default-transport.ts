@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { isBareRootSecret } from '../../../../src/shared/protocol/tokens.js';
 import { decodeFileText, encodingFault } from '../../../../src/shared/io/file-text.js';
-import { readMountedFile } from '../../../../src/shared/io/mounted-files.js';
+import { mountedFileReader } from '../../../../src/shared/io/mounted-files.js';
 import { NodeTransport } from './node-transport.js';
 import type { ScopedTransport, TlsOptions } from './transport.js';
 
@@ -18,18 +18,9 @@ export function tokenFileReader(path: string): () => Promise<string> {
     // oxlint-disable-next-line preserve-caught-error -- the cause has the path
     throw new TypeError(`RaftdbClient: tokenFile cannot be read (${String((error as { code?: string }).code)}).`);
   }
-  let hang: Error | null = null;
+  const read = mountedFileReader(path);
   return async () => {
-    // The earlier call keeps waiting, so a slow file still yields its token.
-    if (hang !== null) {
-      throw hang;
-    }
-    const bytes = await readMountedFile(path, (error) => {
-      hang = error;
-    }).finally(() => {
-      hang = null;
-    });
-    const token = decodeFileText(bytes)?.trim();
+    const token = decodeFileText(await read())?.trim();
     if (token === undefined) {
       throw new Error(`${path} ${encodingFault}`);
     }

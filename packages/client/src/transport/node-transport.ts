@@ -27,7 +27,7 @@ export class NodeTransport implements ScopedTransport {
   private readonly prefetcher: Prefetcher;
 
   constructor(
-    private readonly tls: TlsOptions = {},
+    private tls: TlsOptions = {},
     private readonly options: ConnectionOptions = {},
   ) {
     this.prefetcher = new Prefetcher(nameResolver, options.hostNames ?? [], () => this.pending.size === 0);
@@ -101,6 +101,14 @@ export class NodeTransport implements ScopedTransport {
 
   closeIdle(base: URL): void {
     this.endpoints.get(base)?.closeIdle();
+  }
+
+  replaceTls(tls: TlsOptions): void {
+    this.tls = tls;
+    for (const connections of this.endpoints.values()) {
+      connections.retire();
+    }
+    this.endpoints.clear();
   }
 
   close(): void {
@@ -190,7 +198,9 @@ class NodeAnswer implements HttpAnswer {
   }
 
   bytes(): AsyncIterable<Uint8Array> {
-    return this.response as AsyncIterable<Uint8Array>;
+    return this.response.on('readable', () => {
+      this.timer.recordData();
+    }) as AsyncIterable<Uint8Array>;
   }
 
   lines(onData?: () => void): AsyncIterable<string> {

@@ -60,6 +60,8 @@ export interface ScopedRequest extends Omit<HttpRequest, 'signal'> {
 /** A transport that takes a {@link ScopedRequest}, as the built-in ones do. */
 export interface ScopedTransport extends Omit<Transport, 'send'> {
   readonly send: (request: ScopedRequest) => Promise<HttpAnswer>;
+  /** Later requests use these certificates, on new connections. Open requests continue. */
+  replaceTls?(tls: TlsOptions): void;
 }
 
 /** Adapts a custom transport, which expects an `AbortSignal`. */

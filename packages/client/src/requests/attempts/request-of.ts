@@ -4,6 +4,7 @@ import type { Signal } from '../../lifetime/signals.js';
 import type { HttpRequest, ScopedRequest } from '../../transport/transport.js';
 import { rulesOf } from '../kinds.js';
 import type { Attempt } from './attempt.js';
+import { noToken } from './token-source.js';
 
 type Headers = HttpRequest['headers'];
 
@@ -12,7 +13,7 @@ export function requestOf(attempt: Attempt, clientHeaders: Headers, signal: Sign
   const { call, parser, deadline, endpoint, sentMs, token } = attempt;
   const { method, path, body } = call;
   const { patienceMs, wholeMs } = deadline.limitsAt(sentMs);
-  const credentials = token === undefined ? undefined : { authorization: `Bearer ${token}` };
+  const credentials = token === undefined || token === noToken ? undefined : { authorization: `Bearer ${token}` };
   return {
     method,
     base: endpoint,

@@ -9,6 +9,9 @@ const rereadMs = 5000;
 /** While there is a token, requests wait this long for the next one. A slow provider must not delay the renewal of a lock. */
 const courtesyMs = 250;
 
+/** What raftctl's provider gives until its file is filled. Requests then have no credentials. */
+export const noToken = '(none)';
+
 /** Gives the current token. */
 export type TokenProvider = () => string | Promise<string>;
 
