@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import type { Command } from 'commander';
+import { ignoreHangUp, onOtherSignal, stopWithShellOfNpm } from '../../../src/shared/io/signals.js';
 import type { RaftdbClient } from '../../client/src/index.js';
 import { openClient } from './connection.js';
 import type { ConnectionOptions } from './connection.js';
@@ -21,6 +22,19 @@ type Run<Options> = (context: Context<Options>, ...operands: (string | undefined
 
 /** The signals that ask a command to end. */
 export const endings = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+
+let isDaemon = false;
+
+/**
+ * For a command that runs until it is stopped, and holds no lock. It then treats signals as raftd does: SIGHUP ends it only if its
+ * terminal was closed. Call it before `interruption`.
+ */
+export function runAsDaemon(): void {
+  isDaemon = true;
+  ignoreHangUp();
+  stopWithShellOfNpm(/'?raftctl'?/);
+  onOtherSignal((line) => process.stderr.write(`raftctl: ${line}.\n`));
+}
 
 /** The exit code of a program that a signal has ended, as a shell has it. */
 export function exitCodeAfter(signal: NodeJS.Signals): number {
@@ -44,7 +58,9 @@ export function withClient<Options = unknown>(run: Run<Options>): (...given: unk
         output: new Output(options.output === 'json'),
         options: options as Options,
         interruption: () => {
-          endings.forEach((name) => process.off(name, end).once(name, end));
+          endings
+            .filter((name) => !isDaemon || name !== 'SIGHUP')
+            .forEach((name) => process.off(name, end).once(name, end));
           return ending.signal;
         },
       };

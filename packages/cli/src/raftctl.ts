@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { readFileSync } from 'node:fs';
 import { CommanderError } from 'commander';
+import { ignoreUserSignals } from '../../../src/shared/io/signals.js';
 import { variables } from './connection.js';
 import { exitCodes, failureOf } from './exit-codes.js';
 import { printable } from './output/escape.js';
@@ -8,6 +9,7 @@ import { makeProgram } from './program.js';
 import { redactContents } from './redaction.js';
 import { resolveAliases } from './command-aliases.js';
 
+ignoreUserSignals();
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // The reader has left, such as `head`.
   if (error.code === 'EPIPE') {

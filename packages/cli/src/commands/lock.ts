@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { hasCode } from '../../../client/src/index.js';
 import type { Holder } from '../../../client/src/index.js';
 import { untilAborted } from '../../../client/src/lifetime/signals.js';
-import { withClient } from '../command.js';
+import { runAsDaemon, withClient } from '../command.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { lockHelp } from '../help/locks.js';
@@ -44,6 +44,7 @@ export function addLockCommands(program: Command): void {
     .action(
       withClient<LockFlags>(async ({ client, output, options, interruption }, name = '', value = hostname()) => {
         if (options.listen === true) {
+          runAsDaemon();
           for await (const leader of client.followHolder(name)) {
             await output.result({ leader }, () => (leader === null ? 'nobody leads' : label(textOf(leader.value))));
           }

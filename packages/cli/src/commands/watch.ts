@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { withClient } from '../command.js';
+import { runAsDaemon, withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { transactionHelp, watchHelp } from '../help/keys.js';
 import { checkedJson, decodeText, nameOf, readInput, wholeNumber } from '../input.js';
@@ -55,6 +55,7 @@ export function addWatchCommands(program: Command): void {
 const watch: Parameters<typeof withClient<WatchFlags>>[0] = async (context, key) => {
   const { client, output, options } = context;
   const { prefix, since, initial, lock } = options;
+  runAsDaemon();
   // A watch waits for nodes that do not answer. At first that is a mistake.
   await client.ready();
   if (lock === true) {

@@ -1,6 +1,7 @@
 /** The program of `Watchdog`. It kills the job when the deadline passes or its standard input closes. */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ignoreHangUp, ignoreUserSignals } from '../../../../src/shared/io/signals.js';
 import { systemRuntime } from '../../../client/src/runtime.js';
 import type { Cancel } from '../../../client/src/runtime.js';
 import { signalProcesses } from './job-processes.js';
@@ -13,6 +14,8 @@ const roundMs = 10;
 
 // A service manager or an outer `raftctl lock` signals every process. The job still needs its watchdog while it stops.
 process.on('SIGTERM', () => undefined);
+ignoreHangUp();
+ignoreUserSignals();
 
 const job = (await lastOrder())?.job;
 for (let round = 0; job !== undefined && round < roundsMax && (round < 2 || job.known.length > 0); round++) {

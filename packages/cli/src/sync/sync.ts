@@ -1,4 +1,5 @@
 import type { Item, WatchEvent } from '../../../client/src/index.js';
+import { runAsDaemon } from '../command.js';
 import type { Context } from '../command.js';
 import { existingItem } from '../config/documents.js';
 import { failureOf } from '../exit-codes.js';
@@ -16,6 +17,7 @@ export async function syncFile(context: Context<SyncFlags>, key: string, command
   if (options.once === true) {
     await installer.install(await existingItem(client, key), interruption());
   } else {
+    runAsDaemon();
     await follow(context, key, installer);
   }
 }
