@@ -3,13 +3,16 @@ import type { Scope } from '../lifetime/scope.js';
 import { waitPieceMs } from '../locking/acquire.js';
 import { LockRequest } from '../locking/lock-request.js';
 import type { Grant } from '../locking/lock-request.js';
+import { objectIn } from '../requests/verdict.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
 import { outlastOutage } from './outlast-outage.js';
 import { withMember } from './with-member.js';
 
 /**
- * Acquires a lock for the caller, who renews and releases it. A request that fails or is abandoned is cancelled, unless it has the
- * caller's own idempotency key: that caller may repeat it.
+ * Acquires a lock for the caller, who renews and releases it. A request that fails or is abandoned is cancelled, with two exceptions:
+ *
+ * - It has the caller's own idempotency key. That caller may repeat it.
+ * - It names a lease. A grant belongs to the lease, so another request may have delivered the one that a cancellation would release.
  */
 export async function forwardLock(exchange: Exchange, scope: Scope): Promise<ForwardedResponse> {
   const { requester, target, call } = exchange;
@@ -21,7 +24,7 @@ export async function forwardLock(exchange: Exchange, scope: Scope): Promise<For
   try {
     grant = await wait(request, exchange, scope);
   } catch (error) {
-    if (call.idempotencyKey === undefined) {
+    if (call.idempotencyKey === undefined && !namesLease(exchange.request.body)) {
       request.withdraw();
     }
     throw error;
@@ -30,6 +33,10 @@ export async function forwardLock(exchange: Exchange, scope: Scope): Promise<For
   const waitedMs = Math.floor(exchange.sentMs - startMs) + grant.waitedMs;
   const response = exchange.lastSuccess();
   return { ...response, body: withMember(response.body, 'waitedMs', waitedMs) };
+}
+
+function namesLease(body: Uint8Array): boolean {
+  return objectIn(new TextDecoder().decode(body))?.lease !== undefined;
 }
 
 /** Waits in pieces, because a retry has the expiry of its first attempt. They keep the position in the queue by their idempotency key. */

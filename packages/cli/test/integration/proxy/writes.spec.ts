@@ -135,6 +135,22 @@ test('a lock whose caller has disconnected is released', async () => {
   await until(isFree);
 });
 
+test('an abandoned request with a lease leaves the grant that the lease already has', async () => {
+  proxied = await ProxiedNode.start();
+  const { link, proxy } = proxied;
+  const body = JSON.stringify({ lease: (await proxied.direct('POST /lease', { ttl: '1h' })).lease });
+  const { fence } = JSON.parse((await proxied.call('POST /lock/l', { body })).text) as { fence: number };
+  const request = proxied.begin('POST /lock/l', { body });
+  await link.lose('"fence"', () => (link.isDown = true));
+  request.destroy();
+  await proxy.server.stop();
+  link.isDown = false;
+  // A closing client finishes its cancellations.
+  await proxy.client.close();
+  expect(await proxied.direct('GET /lock/l')).toMatchObject({ fence });
+  expect(link.sent).not.toContain('raftdb-last-attempt');
+});
+
 test('a caller with its own idempotency key finds its lock after it has disconnected', async () => {
   proxied = await ProxiedNode.start();
   const sent = { ...forAnHour, headers: { 'idempotency-key': 'mine' } };
