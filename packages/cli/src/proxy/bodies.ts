@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { heartbeatHeader } from '../../../../src/shared/protocol/failover.js';
-import { ByteBudget, ranks, SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
-import type { Transfer } from '../../../../src/shared/io/byte-budget.js';
+import { SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
+import { BodyMemory, Share } from './body-memory.js';
+import { omitSentByte } from './half-close.js';
 import { Refusal } from './refusal.js';
 
 export interface BodyLimits {
@@ -25,39 +26,36 @@ export interface Caller {
 /** A response is written in pieces, which show the caller's progress. */
 const pieceBytes = 64 * 1024;
 
+const newline = 0x0a;
+
 /** How long the rest of a refused body is still read. A close before its end would reset the connection, and lose the response. */
 const lingerMs = 5000;
 
-/** Reads and writes bodies within a limited memory. When that is full, large requests wait and the slowest callers are disconnected. */
+/** Reads and writes bodies within a limited memory. When that is full, large bodies wait and the slowest callers are disconnected. */
 export class Bodies {
-  private readonly requests: ByteBudget;
-  private readonly responses: ByteBudget;
+  private readonly requests: BodyMemory;
+  private readonly responses: BodyMemory;
 
   constructor(private readonly limits: BodyLimits) {
-    this.requests = new ByteBudget(limits.heldBytesMax);
-    this.responses = new ByteBudget(limits.heldBytesMax);
+    this.requests = new BodyMemory(limits.heldBytesMax);
+    this.responses = new BodyMemory(limits.heldBytesMax);
   }
 
   /** The body counts until the caller's signal aborts, because retries need it. @throws Refusal; if the caller has disconnected. */
-  async read(caller: Caller): Promise<Buffer> {
-    const { request } = caller;
-    const { bodyBytesMax } = this.limits;
-    const expectedBytes = Number(request.headers['content-length'] ?? bodyBytesMax);
-    this.requireSize(expectedBytes);
-    const chunks: Buffer[] = [];
-    let share: Share | undefined;
-    let size = 0;
-    for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-      size += chunk.length;
-      this.requireSize(size);
-      chunks.push(chunk);
-      if (size > SMALL_BODY_BYTES) {
-        share ??= await new Share(this.requests, caller).acquire(expectedBytes);
-        share.advance(chunk.length);
-      }
-    }
-    share?.keep(size);
-    return Buffer.concat(chunks);
+  read({ request, response, signal }: Caller): Promise<Buffer> {
+    const length = Number(request.headers['content-length'] ?? 0);
+    this.requireSize(length);
+    const chunks = request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+    return new Share(this.requests, signal, () => response.destroy()).collect(chunks, (bytes) => {
+      this.requireSize(bytes);
+      return length || Math.min(2 * bytes, this.limits.bodyBytesMax);
+    });
+  }
+
+  /** Reads the response of a node. It counts while it arrives, and again while it is written. @param length - Null if it is unknown. */
+  collect({ signal }: Caller, chunks: AsyncIterable<Uint8Array>, length: number | null): Promise<Buffer> {
+    const share = new Share(this.responses, signal, null);
+    return share.collect(chunks, (bytes) => length ?? 2 * bytes).finally(share.release);
   }
 
   /** @throws If the caller has disconnected or the body has failed. The response is then incomplete. */
@@ -65,6 +63,7 @@ export class Bodies {
     const { request, response, signal } = caller;
     const isWhole = body instanceof Uint8Array;
     response.writeHead(status, isWhole && status !== 304 ? { ...headers, 'content-length': body.length } : headers);
+    omitSentByte(response);
     if (request.method !== 'HEAD') {
       await (isWhole
         ? this.writeChunk(caller, body)
@@ -89,30 +88,32 @@ export class Bodies {
   /** The heartbeats are the proxy's own, so they continue during a failover. */
   private async writeStream(caller: Caller, chunks: AsyncIterable<Uint8Array>, heartbeatMs: number): Promise<void> {
     const { response } = caller;
-    let isWriting = false;
-    const beat = (): unknown => isWriting || response.writableLength > 0 || response.write('\n');
+    let isWithinLine = false;
+    const beat = (): unknown => isWithinLine || response.writableLength > 0 || response.write('\n');
     const timer = heartbeatMs > 0 ? setInterval(beat, heartbeatMs) : undefined;
     try {
       for await (const chunk of chunks) {
-        isWriting = true;
-        await this.writeChunk(caller, chunk);
-        isWriting = false;
+        isWithinLine = true;
+        (await this.writeChunk(caller, chunk))?.release();
+        isWithinLine = chunk.at(-1) !== newline;
       }
     } finally {
       clearInterval(timer);
     }
   }
 
-  private async writeChunk(caller: Caller, bytes: Uint8Array): Promise<void> {
+  /** @returns The share of a large chunk. */
+  private async writeChunk(caller: Caller, bytes: Uint8Array): Promise<Share | null> {
     const { response, signal } = caller;
-    const share = bytes.length > SMALL_BODY_BYTES ? new Share(this.responses, caller).take(bytes.length) : null;
+    const share = bytes.length > SMALL_BODY_BYTES ? new Share(this.responses, signal, () => response.destroy()) : null;
+    share?.take(bytes.length);
     for (let at = 0; at < bytes.length; at += pieceBytes) {
       if (!response.write(bytes.subarray(at, at + pieceBytes))) {
         await this.waitFor(caller, once(response, 'drain', { signal }));
       }
       share?.advance(pieceBytes);
     }
-    share?.release();
+    return share;
   }
 
   /** Disconnects the caller if the event takes too long. */
@@ -127,66 +128,5 @@ export class Bodies {
     } finally {
       clearTimeout(timer);
     }
-  }
-}
-
-/** The part of a budget that one body uses, at most until the caller's signal aborts. */
-class Share implements Transfer {
-  blockedBytes = 0;
-  movedBytes = 0;
-  readonly rank = ranks.request;
-  /** Called by the budget when it is the turn of {@link acquire}. */
-  admit: () => void = () => undefined;
-
-  constructor(
-    private readonly budget: ByteBudget,
-    private readonly caller: Caller,
-  ) {
-    caller.signal.throwIfAborted();
-    caller.signal.addEventListener('abort', this.release);
-  }
-
-  /** Takes the bytes even if the budget is full. */
-  take(bytes: number): this {
-    this.resize(bytes);
-    this.budget.transfers.add(this);
-    return this;
-  }
-
-  /** Waits until the budget has room. @throws If the caller has disconnected. */
-  acquire(bytes: number): Promise<this> {
-    return new Promise((resolve, reject) => {
-      this.admit = (): void => {
-        resolve(this.take(bytes));
-      };
-      this.caller.signal.addEventListener('abort', reject);
-      this.budget.enqueue(this);
-    });
-  }
-
-  advance(bytes: number): void {
-    this.movedBytes += bytes;
-  }
-
-  /** The transfer is complete, so the caller is no longer to blame for the bytes. */
-  keep(bytes: number): void {
-    this.resize(this.budget.transfers.delete(this) ? bytes : 0);
-  }
-
-  cutOff(): void {
-    this.release();
-    this.caller.response.destroy();
-  }
-
-  readonly release = (): void => {
-    this.caller.signal.removeEventListener('abort', this.release);
-    this.budget.dequeue(this);
-    this.budget.transfers.delete(this);
-    this.resize(0);
-  };
-
-  private resize(bytes: number): void {
-    this.budget.add(bytes - this.blockedBytes);
-    this.blockedBytes = bytes;
   }
 }

@@ -52,7 +52,8 @@ export async function listen(server: Server, address: ListenAddress): Promise<vo
     }
     // The socket is created with its mode, since anybody could connect before a `chmod`.
     const umask = process.umask(0o177);
-    server.listen(address);
+    // A Unix socket refuses what exceeds its backlog, whereas TCP tries again.
+    server.listen({ ...address, backlog: server.maxConnections });
     process.umask(umask);
     await once(server, 'listening');
   } catch (error) {

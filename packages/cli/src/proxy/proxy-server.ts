@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, STATUS_CODES } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { closeUnparsed } from '../../../../src/shared/io/close-unparsed.js';
 import { framingFaultOf } from '../../../../src/shared/protocol/framing.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import type { Forwarder } from '../../../client/src/forwarding/forwarder.js';
@@ -9,6 +10,7 @@ import { maintainsLease } from '../../../client/src/requests/routes.js';
 import { Bodies } from './bodies.js';
 import type { BodyLimits, Caller } from './bodies.js';
 import { admit } from './guard.js';
+import { allowHalfClose, closeIfGone } from './half-close.js';
 import { listen } from './listen-address.js';
 import type { ListenAddress } from './listen-address.js';
 import { Refusal, withProxyRemedy } from './refusal.js';
@@ -60,6 +62,7 @@ export class ProxyServer {
   ) {
     this.bodies = new Bodies(limits);
     this.server.maxConnections = 2 * limits.requestsMax;
+    allowHalfClose(this.server);
     const serve = (request: IncomingMessage, response: ServerResponse): void => void this.serve(request, response);
     this.server.on('request', serve).on('checkExpectation', serve).on('clientError', this.refuseMalformed.bind(this));
   }
@@ -88,6 +91,11 @@ export class ProxyServer {
   }
 
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (response.socket === null && this.openRequests >= this.limits.requestsMax) {
+      // A refusal would have to wait for the responses before it.
+      closeUnparsed(request.socket);
+      return;
+    }
     const closing = new AbortController();
     const caller = { request, response, signal: closing.signal };
     response.once('close', closing.abort.bind(closing, responseClosed));
@@ -111,9 +119,8 @@ export class ProxyServer {
     }
   }
 
-  /** Pipelined requests take effect in their order, as at a node. @throws If the connection has closed, or must close. */
+  /** Pipelined requests take effect in their order, as at a node. @throws If the connection has closed. */
   private async waitForTurn({ request, response }: Caller): Promise<void> {
-    this.requireRoom();
     // A response that never gets the socket is never closed either.
     await new Promise((resolve, reject) => {
       response.once('socket', resolve);
@@ -144,8 +151,10 @@ export class ProxyServer {
     if (!maintainsLease(route)) {
       this.requireRoom();
     }
+    closeIfGone(caller.response, route.proxyKind === 'lock' || route.proxyKind === 'watch');
     const body = await this.bodies.read(caller);
-    return this.forwarder.forward({ route, method, target, headers, body, signal }).then(withProxyRemedy);
+    const collect = this.bodies.collect.bind(this.bodies, caller);
+    return this.forwarder.forward({ route, method, target, headers, body, signal, collect }).then(withProxyRemedy);
   }
 
   /** Stays silent if the caller would take the error for the response to an earlier request, which may take effect. */

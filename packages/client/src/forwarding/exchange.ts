@@ -1,5 +1,6 @@
 import { expiryHeader, logTimeHeader } from '../../../../src/shared/protocol/expiry.js';
 import { retentionMarginMs } from '../../../../src/shared/protocol/retries.js';
+import { SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
 import { assert } from '../../../../src/shared/lib/assert.js';
 import { durationMs } from '../../../../src/shared/lib/duration.js';
 import { RaftdbError } from '../errors.js';
@@ -26,6 +27,8 @@ export interface ForwardedRequest {
   readonly body: Uint8Array;
   /** Must abort when the caller has disconnected, or has got its response. */
   readonly signal: AbortSignal;
+  /** Reads a node's large response once there is memory for it. @param length - Null if it is unknown. */
+  readonly collect: (chunks: AsyncIterable<Uint8Array>, length: number | null) => Promise<Buffer>;
 }
 
 export interface ForwardedResponse {
@@ -67,6 +70,7 @@ export class Exchange {
   sentMs = 0;
   private success: HttpAnswer | undefined;
   private readonly refusals = new WeakMap<RaftdbError, HttpAnswer>();
+  private readonly collected = new WeakMap<HttpAnswer, Uint8Array>();
 
   constructor(
     readonly requester: Requester,
@@ -95,12 +99,18 @@ export class Exchange {
       timeoutMs,
       idempotencyKey: ownKey,
       usesNodeRetention: retention === undefined && (ownKey !== undefined || this.hasOwnExpiry),
+      readBody: this.readBody.bind(this),
       onResponse: this.record.bind(this),
     };
   }
 
   get hasOwnExpiry(): boolean {
     return this.request.headers[expiryHeader] !== undefined;
+  }
+
+  /** Whether a watch says after which revision it begins. */
+  get hasOwnCursor(): boolean {
+    return this.target.has('since') || Boolean(this.call.headers['last-event-id']);
   }
 
   /** Performs a call, and returns its whole response. */
@@ -139,6 +149,17 @@ export class Exchange {
     return pick(names, (name) => response.header(name));
   }
 
+  private async readBody(response: HttpAnswer): Promise<string> {
+    const length = response.header('content-length');
+    if (length !== null && Number(length) <= SMALL_BODY_BYTES) {
+      return response.text();
+    }
+    const body = await this.request.collect(response.bytes(), length === null ? null : Number(length));
+    this.collected.set(response, body);
+    // The client parses only refusals and the grant of a lock.
+    return response.status < 300 && body.length > SMALL_BODY_BYTES ? '' : body.toString();
+  }
+
   private record(response: HttpAnswer | undefined, error: RaftdbError | null, sentMs: number): void {
     if (error === null) {
       this.success = response;
@@ -149,9 +170,9 @@ export class Exchange {
   }
 
   private responseOf(response: HttpAnswer): WholeResponse {
-    const { status, received } = response;
-    assert(received !== undefined, 'the transport keeps the bytes of a response');
-    return { status, headers: this.headersOf(response), body: received };
+    const body = response.received ?? this.collected.get(response);
+    assert(body !== undefined, 'the transport keeps the bytes of a response');
+    return { status: response.status, headers: this.headersOf(response), body };
   }
 }
 

@@ -19,7 +19,7 @@ export async function forwardPoll(exchange: Exchange, waitMs: number, scope: Sco
       prepare: (next) => ({ ...next, path: target.withWait(endMs - scope.runtime.nowMs()).text }),
       isResponseDue: (isLikelyLost) => Promise.resolve(isLikelyLost),
     });
-  if (target.has('since') || target.has('lock') || Boolean(call.headers['last-event-id'])) {
+  if (exchange.hasOwnCursor || target.has('lock')) {
     return poll(call.headers);
   }
   if (target.isSet('initial')) {

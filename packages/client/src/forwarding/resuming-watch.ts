@@ -1,32 +1,22 @@
-import type { Holder } from '../../../../src/shared/protocol/answers.js';
 import { heartbeatHeader, heartbeatParameter } from '../../../../src/shared/protocol/failover.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { ResponseStream } from '../requests/response-stream.js';
-import { isInterruption, isLocalShutdown, objectIn } from '../requests/verdict.js';
+import { isInterruption, isLocalShutdown } from '../requests/verdict.js';
 import { isOtherCluster, reconnecting, silenceMsMax } from '../watching/connection.js';
 import type { WatchClient } from '../watching/connection.js';
+import { jsonLineOf, numberIn, piecesOf, serverSentOf } from './event-pieces.js';
+import type { EventPiece } from './event-pieces.js';
 import type { Exchange, ForwardedResponse } from './exchange.js';
-
-/** The events of a revision are held back until it is complete, up to this many characters. */
-const heldLengthMax = 16 * 1024 * 1024;
+import { PartialRevision } from './partial-revision.js';
 
 /** No store has this revision, so a node responds to it with `gone`. */
 const nowhere = String(Number.MAX_SAFE_INTEGER);
 
-/** A server-sent event. */
-interface NodeEvent {
-  readonly name: string;
-  /** Null if further events belong to it. */
-  readonly id: string | null;
-  /** A JSON object on one line, with at least the member `revision`. */
-  readonly data: string;
-}
-
 /**
- * One stream for the caller, made of as many connections to nodes as it takes. It reads server-sent events, and passes their data on as it is.
- * A node repeats the events after the last `id` when a watch resumes, so those are held back.
+ * One stream for the caller, made of as many connections to nodes as it takes. It reads server-sent events at the caller's pace, and
+ * passes their data on as it is.
  */
 export class ResumingWatch {
   private readonly accept: string;
@@ -36,8 +26,9 @@ export class ResumingWatch {
   private cursor: string | null = null;
   private clusterId: string | null = null;
   private isOtherCluster = false;
-  /** Whether the caller has a part of a revision that was too large to hold back. */
-  private hasPart = false;
+  private readonly part = new PartialRevision();
+  /** The revision of the initial keys, which the next node must repeat until the caller has them all. */
+  private initialRevision: string | null = null;
   /** The fence of the latest holder that the caller has got; 0: nobody. Each connection begins with the current one. */
   private fence: number | null = null;
 
@@ -51,7 +42,7 @@ export class ResumingWatch {
     this.accept = typeof accept === 'string' ? accept.toLowerCase().replace(/[\s"]/g, '') : '';
   }
 
-  /** Resolves with the first event. That has a cursor, without which a second connection could miss changes. */
+  /** Resolves with the first event. That names a revision, without which a second connection could miss changes. */
   async open(): Promise<ForwardedResponse> {
     let stream: ResponseStream;
     try {
@@ -61,7 +52,7 @@ export class ResumingWatch {
     }
     const chunks = this.chunks(stream);
     const first = await chunks.next();
-    return { status: 200, headers: this.headers ?? {}, body: encoded(first.value ?? '', chunks) };
+    return { status: 200, headers: this.headers ?? {}, body: joined(first.value ?? new Uint8Array(), chunks) };
   }
 
   private get isLines(): boolean {
@@ -84,68 +75,83 @@ export class ResumingWatch {
     return {
       status: 200,
       headers: { 'content-type': 'text/event-stream; charset=utf-8' },
-      body: new TextEncoder().encode(this.endEvent(revision, reason)),
+      body: this.endEvent(revision, reason),
     };
   }
 
-  private async *chunks(first: ResponseStream): AsyncGenerator<string, undefined> {
+  private async *chunks(first: ResponseStream): AsyncGenerator<Uint8Array, undefined> {
     const { client, scope } = this;
     const loop = client.requester.lifecycle.startLoop(scope, { kind: 'watch', name: this.exchange.target.query });
     const opened = [first];
     try {
       yield* reconnecting({ ...client, scope, loop }, () => this.follow(opened.pop() ?? null));
     } catch (error) {
-      if (this.headers === null || !(error instanceof RaftdbError)) {
+      if (this.headers === null || this.part.isWithinEvent || !(error instanceof RaftdbError)) {
         throw error;
       }
       yield this.endEvent(Number(this.cursor ?? 0), error.code);
     }
   }
 
-  /** The events of one connection, a revision at a time. */
-  private async *follow(opened: ResponseStream | null): AsyncGenerator<string, void> {
-    if (this.hasPart) {
-      throw new RaftdbError('The connection broke within a large revision.', {
-        code: 'RESULT_TOO_LARGE',
-        status: null,
-      });
-    }
+  /** What one connection adds to the stream. */
+  private async *follow(opened: ResponseStream | null): AsyncGenerator<Uint8Array, void> {
     const stream = opened ?? (await this.connect());
     if (!this.continuesCluster(stream)) {
       stream.close();
       return;
     }
-    let held = '';
-    for await (const event of eventsOf(stream)) {
-      held += this.isRepeated(event) ? '' : this.format(event);
-      if (held !== '' && (event.id !== null || held.length > heldLengthMax)) {
-        this.headers ??= this.headersOf(stream);
-        this.cursor = event.id ?? this.cursor;
-        this.hasPart = event.id === null;
-        this.isOtherCluster = false;
-        yield held;
-        held = '';
+    this.part.rewind();
+    let isRepeated = false;
+    for await (const piece of piecesOf(stream)) {
+      isRepeated = piece.isFirst ? this.isRepeated(piece) : isRepeated;
+      const bytes = isRepeated ? null : this.pass(piece, stream);
+      if (bytes !== null && bytes.length > 0) {
+        yield bytes;
       }
     }
   }
 
+  /** Each connection begins with its cursor, or with the holder of the lock. */
+  private isRepeated(first: EventPiece): boolean {
+    return this.part.isEmpty ? first.name === 'holder' && fenceIn(first) === this.fence : first.name === 'progress';
+  }
+
+  /** @returns What the caller does not have of the piece yet. @throws RaftdbError if the stream cannot continue with it. */
+  private pass(piece: EventPiece, stream: ResponseStream): Uint8Array {
+    const { name, id, isFirst, isLast } = piece;
+    if (this.headers === null) {
+      this.headers = this.headersOf(stream);
+      this.initialRevision = name === 'change' && !this.exchange.hasOwnCursor ? numberIn(piece, 'revision') : null;
+    }
+    if (name === 'gone') {
+      this.part.abandon();
+    }
+    const bytes = this.part.add(this.format(piece), isLast && id !== null);
+    this.fence = name === 'holder' && isFirst ? fenceIn(piece) : this.fence;
+    this.cursor = (isLast ? id : null) ?? this.cursor;
+    this.isOtherCluster = false;
+    return bytes;
+  }
+
   /** Only an `EventSource` gets lost history as an event. But it gets transient errors as events too, which the retries would not see. */
   private async connect(): Promise<ResponseStream> {
-    const { requester, call } = this.exchange;
+    const { requester, call, target } = this.exchange;
     const cursor = this.isOtherCluster ? nowhere : this.cursor;
+    const revision = cursor === null ? this.initialRevision : null;
+    const path = revision === null ? call.path : target.with('revision', revision).text;
     const open = (type: string): Promise<ResponseStream> => {
       const headers = {
         ...call.headers,
         ...(cursor !== null && { 'last-event-id': cursor }),
         accept: `${type}; ${heartbeatParameter}`,
       };
-      return requester.open({ ...call, kind: 'watch', headers, signal: this.scope }, silenceMsMax);
+      return requester.open({ ...call, kind: 'watch', path, headers, signal: this.scope }, silenceMsMax);
     };
     try {
       return await open('*/*');
     } catch (error) {
       // A cursor that is ahead of the store is an invalid parameter.
-      if (hasCode(error, 'REVISION_GONE', 'INVALID_PARAMETER') && (cursor !== null || this.isEventSource)) {
+      if (hasCode(error, 'REVISION_GONE', 'INVALID_PARAMETER') && (this.headers !== null || this.isEventSource)) {
         return open('text/event-stream');
       }
       throw error;
@@ -155,7 +161,7 @@ export class ResumingWatch {
   /** False if the connection has resumed at a revision of another cluster. */
   private continuesCluster({ response }: ResponseStream): boolean {
     const clusterId = response.header(clusterIdHeader);
-    const isOther = this.cursor !== null && isOtherCluster(this.clusterId, clusterId);
+    const isOther = this.headers !== null && isOtherCluster(this.clusterId, clusterId);
     this.clusterId = clusterId ?? this.clusterId;
     if (isOther) {
       this.isOtherCluster = true;
@@ -164,22 +170,13 @@ export class ResumingWatch {
     return !isOther;
   }
 
-  private isRepeated({ name, data }: NodeEvent): boolean {
-    if (name !== 'holder') {
-      return false;
-    }
-    const before = this.fence;
-    const holder = objectIn(data)?.holder as Holder | null | undefined;
-    this.fence = holder?.fence ?? 0;
-    return this.fence === before;
+  private endEvent(revision: number, reason: string): Uint8Array {
+    const data = JSON.stringify({ revision, reason });
+    return this.format({ name: 'end', id: null, data, isFirst: true, isLast: true });
   }
 
-  private endEvent(revision: number, reason: string): string {
-    return this.format({ name: 'end', id: null, data: JSON.stringify({ revision, reason }) });
-  }
-
-  private format(event: NodeEvent): string {
-    return this.isLines ? jsonLineOf(event) : serverSentOf(event);
+  private format(piece: EventPiece): Buffer {
+    return Buffer.from(this.isLines ? jsonLineOf(piece) : serverSentOf(piece), 'latin1');
   }
 
   private headersOf({ response }: ResponseStream): ForwardedResponse['headers'] {
@@ -193,38 +190,11 @@ export class ResumingWatch {
   }
 }
 
-/** Returns when the node ends the watch. */
-async function* eventsOf(stream: ResponseStream): AsyncGenerator<NodeEvent, void> {
-  let id: string | null = null;
-  let name = '';
-  for await (const line of stream.lines()) {
-    if (line.startsWith('id: ')) {
-      id = line.slice('id: '.length);
-    } else if (line === 'event: end') {
-      stream.leaveNode();
-      return;
-    } else if (line.startsWith('event: ')) {
-      name = line.slice('event: '.length);
-    } else if (line.startsWith('data: ')) {
-      yield { name, id, data: line.slice('data: '.length) };
-      id = null;
-    }
-  }
+function fenceIn(holder: EventPiece): number {
+  return Number(numberIn(holder, 'fence'));
 }
 
-/** The name becomes the first member of the data. That needs no parse, which every change of every watch would pay for. */
-function jsonLineOf({ name, data }: NodeEvent): string {
-  return `{"event":"${name}",${data.slice('{'.length)}\n`;
-}
-
-function serverSentOf({ name, id, data }: NodeEvent): string {
-  return `${id === null ? '' : `id: ${id}\n`}event: ${name}\ndata: ${data}\n\n`;
-}
-
-async function* encoded(first: string, rest: AsyncIterable<string>): AsyncGenerator<Uint8Array, void> {
-  const encoder = new TextEncoder();
-  yield encoder.encode(first);
-  for await (const text of rest) {
-    yield encoder.encode(text);
-  }
+async function* joined(first: Uint8Array, rest: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  yield first;
+  yield* rest;
 }

@@ -44,8 +44,13 @@ export class Target {
     return new Target(this.path, others.join('&'));
   }
 
+  /** @param value - Percent-encoded. */
+  with(name: string, value: string): Target {
+    return new Target(this.path, `${this.without(name).query}&${name}=${value}`);
+  }
+
   withWait(ms: number): Target {
-    return new Target(this.path, `${this.without('wait').query}&wait=${Math.max(1, Math.round(ms))}ms`);
+    return this.with('wait', `${Math.max(1, Math.round(ms))}ms`);
   }
 
   /** Undefined also for a parameter that is repeated, which a node refuses. */

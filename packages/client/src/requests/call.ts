@@ -52,6 +52,8 @@ interface Placement {
 interface Hooks {
   /** Completes the call immediately before each attempt. */
   readonly prepare?: (call: Call) => Call;
+  /** Reads the body of a response in place of its `text()`. */
+  readonly readBody?: (response: HttpAnswer) => Promise<string>;
   /** Called for each attempt that fails or stalls, also one that the signal aborted. */
   readonly onFailure?: (error: RaftdbError) => void;
   /** Called at the end of each attempt, with its response if one has begun, and with the time at which it was sent. */

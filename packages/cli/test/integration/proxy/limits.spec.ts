@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { request } from 'node:http';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -17,10 +18,10 @@ afterEach(() => {
 const valueOf = (bytes: number) => `"${'x'.repeat(bytes - 2)}"`;
 
 /** A caller that sends this and reads nothing. */
-function stall(request: string): Socket {
+function stall(sent: string): Socket {
   const socket = connect(proxied.proxy.port, '127.0.0.1').on('error', () => undefined);
   sockets.push(socket);
-  socket.write(request);
+  socket.write(sent);
   return socket;
 }
 
@@ -64,6 +65,38 @@ test('a burst of large writes waits for memory, and none fails', async () => {
   expect(new Set((await Promise.all(writes)).map(({ status }) => status))).toEqual(new Set([200]));
   // Each has waited for the one before it.
   expect(proxied.link.sent.match(/raftdb-expiry: 0\r/g)).toHaveLength(1);
+});
+
+/** Sends the first half of a chunked body, and the second when the function is called. */
+function uploadHalf(key: number, bytes: number): () => Promise<number | undefined> {
+  const upload = request({
+    port: proxied.proxy.port,
+    host: '127.0.0.1',
+    method: 'PUT',
+    path: `/key/${key}`,
+    agent: false,
+  });
+  const response = responseTo(upload);
+  upload.write(valueOf(bytes).slice(0, bytes / 2));
+  return async () => {
+    upload.end(valueOf(bytes).slice(bytes / 2));
+    return (await response).resume().statusCode;
+  };
+}
+
+test('unfinished uploads in chunks take only the memory that they need', async () => {
+  proxied = await ProxiedNode.start();
+  const uploads = [0, 1, 2, 3].map((key) => uploadHalf(key, 200_000));
+  await proxied.call('GET /key');
+  expect(await uploadHalf(4, 200_000)()).toBe(200);
+  expect(await Promise.all(uploads.map((finish) => finish()))).toEqual([200, 200, 200, 200]);
+});
+
+test('a burst of large reads waits for memory, and none fails', async () => {
+  proxied = await ProxiedNode.start({ limits: { heldBytesMax: 100_000 } });
+  await proxied.direct('PUT /key/a', 'x'.repeat(100_000));
+  const reads = await Promise.all(Array.from({ length: 50 }, () => proxied.call('GET /key/a')));
+  expect(new Set(reads.map((read) => read.text.trim()))).toEqual(new Set([`{"a":${valueOf(100_002)}}`]));
 });
 
 test('a stalled upload is disconnected when another needs its memory', async () => {

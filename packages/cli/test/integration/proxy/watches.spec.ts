@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from '@jest/globals';
 import { at } from '../../../../../src/shared/lib/assert.js';
 import { until } from '../../../../../test/support/eventually.js';
@@ -23,8 +24,22 @@ async function watch(query: string): Promise<Line[]> {
   const lines: Line[] = [];
   createInterface({ input })
     .on('line', (line) => lines.push(JSON.parse(line || '{"event": "heartbeat"}') as Line))
+    .on('error', () => undefined)
     .on('close', () => lines.push({ event: 'closed', revision: 0 }));
   return lines;
+}
+
+/** The text of a watch with the initial keys, up to a word. */
+async function streamUntil(word: string, accept: string): Promise<string> {
+  const response = await responseTo(proxied.begin('GET /watch?initial=true', { headers: { accept } }));
+  let received = '';
+  for await (const chunk of response.setEncoding('utf8')) {
+    received += chunk as string;
+    if (received.includes(word)) {
+      break;
+    }
+  }
+  return received.slice(0, received.indexOf(word));
 }
 
 const keysIn = (lines: readonly Line[]) => lines.flatMap(({ changes = [] }) => changes.map(({ key }) => key));
@@ -84,14 +99,54 @@ test('neither are the initial keys', async () => {
   expect(keysIn(lines)).toEqual(keys);
 });
 
-test('a stream ends if it breaks within more than the proxy holds back', async () => {
+test('initial keys of any size continue as of their revision, although they change during the outage', async () => {
   proxied = await ProxiedNode.start();
-  await writeLarge(50);
-  void proxied.link.lose('"k49"');
+  const keys = await writeLarge(50);
+  const lost = proxied.link.lose('"k48"', () => (proxied.link.isDown = true));
   const lines = await watch('initial=true');
-  await until(() => named(lines, 'closed').length > 0);
-  expect(lines.at(-2)).toEqual({ event: 'end', revision: 0, reason: 'RESULT_TOO_LARGE' });
-  expect(new Set(keysIn(lines)).size).toBe(keysIn(lines).length);
+  await lost;
+  await during(() => proxied.direct('DELETE /key/k00'));
+  await until(() => keysIn(lines).length > keys.length);
+  expect(keysIn(lines)).toEqual([...keys, 'k00']);
+  expect(named(lines, 'synced')).toEqual([{ event: 'synced', revision: keys.length }]);
+});
+
+test.each(['application/x-ndjson', 'text/event-stream'])(
+  'as %s, a stream that breaks within its events has the bytes of one that does not',
+  async (accept) => {
+    proxied = await ProxiedNode.start();
+    for (const key of ['a', 'b', 'c']) {
+      await proxied.direct(`PUT /key/${key}`, ['€'.repeat(100_000), `within ${key}`, '€'.repeat(100_000)]);
+    }
+    const whole = await streamUntil('synced', accept);
+    const breaks = ['within a', 'within c'];
+    proxied.link.breaksAt = (chunk) => chunk.includes(breaks[0] ?? '\0') && breaks.shift() !== undefined;
+    expect(await streamUntil('synced', accept)).toBe(whole);
+    expect([breaks, whole.split('€').length]).toEqual([[], 600_001]);
+  },
+);
+
+test('a stream ends if the next node does not repeat the initial keys', async () => {
+  proxied = await ProxiedNode.start();
+  await writeLarge(3);
+  await proxied.direct('PUT /key/last', 1);
+  // Turns the revision into another parameter.
+  proxied.link.edit = (chunk) => chunk.replace('&revision=4', '&key=last&&');
+  const lost = proxied.link.lose('"last"', () => (proxied.link.isDown = true));
+  const response = await responseTo(proxied.begin('GET /watch?initial=true&prefix=k&key=last'));
+  const received = text(response).catch(() => 'cut off');
+  await lost;
+  await during(() => proxied.direct('DELETE /key/k00'));
+  expect(await received).toMatch(/^cut off$|\n\nevent: end\ndata: .*RESULT_TOO_LARGE"}\n\n$/);
+});
+
+test('a caller gets the start of a large state before the node has sent its end', async () => {
+  proxied = await ProxiedNode.start();
+  await writeLarge(6);
+  proxied.link.breaksAt = (chunk) => chunk.includes('"k05"');
+  const lines = await watch('initial=true');
+  await until(() => keysIn(lines).includes('k00'));
+  expect(named(lines, 'synced')).toEqual([]);
 });
 
 test('lost history is the event gone, after which the stream continues', async () => {

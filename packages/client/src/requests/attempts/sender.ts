@@ -73,7 +73,7 @@ export class Sender {
       if (attempt.expiry !== undefined) {
         this.clock.recordHeader(response.header(logTimeHeader), attempt.sentMs);
       }
-      const text = parser === null && response.status < 300 ? '' : await response.text();
+      const text = parser === null && response.status < 300 ? '' : await bodyOf(attempt, response);
       const result = resultOf(attempt, response, text, json);
       return 'kind' in result ? failedOf(attempt, result, response, upload) : result;
     } catch (thrown) {
@@ -95,6 +95,10 @@ export class Sender {
     };
     return new Upload(this.scope.child(call.signal), { open, probe, deadline });
   }
+}
+
+function bodyOf({ call }: Attempt, response: HttpAnswer): Promise<string> {
+  return call.readBody === undefined ? response.text() : call.readBody(response);
 }
 
 function resultOf(attempt: Attempt, response: HttpAnswer, text: string, json: JsonFormat): Success | Failure {
