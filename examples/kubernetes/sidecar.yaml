@@ -19,7 +19,8 @@ spec:
     - name: raftdb
       restartPolicy: Always
       image: IMAGE
-      command: [raftctl, proxy]
+      # Every container of this pod can use the token through that address.
+      command: [raftctl, proxy, --listen, '127.0.0.1:8090']
       # The proxy listens only on the loopback interface, which an httpGet probe cannot reach.
       startupProbe:
         exec: { command: [raftctl, proxy, --check] }

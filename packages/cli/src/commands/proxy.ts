@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Command } from 'commander';
 import { Forwarder } from '../../../client/src/forwarding/forwarder.js';
 import { messageOf } from '../../../client/src/message-of.js';
-import { withClient } from '../command.js';
+import { runAsDaemon, withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { completed, defaultEndpoints } from '../connection.js';
 import type { ConnectionOptions } from '../connection.js';
@@ -16,27 +16,39 @@ import type { ListenAddress } from '../proxy/listen-address.js';
 import { ProxyServer } from '../proxy/proxy-server.js';
 
 interface ProxyFlags {
-  readonly listen: string;
+  readonly listen?: string;
   readonly check?: boolean;
 }
 
+const defaultAddress = '127.0.0.1:8090';
 const checkTimeoutMs = 5000;
 
 export function addProxyCommand(program: Command): void {
   program
     .command('proxy')
     .description('serve the HTTP API on this machine, with failover, safe retries, TLS and the token')
-    .option('--listen <address>', 'loopback address, or unix:PATH', '127.0.0.1:8090')
+    .option(
+      '--listen <address>',
+      `unix:PATH or a loopback address; required with a token or --cert (default: ${defaultAddress})`,
+    )
     .option('--check', 'exit with 0 if a proxy responds at that address, without contacting a node')
     .addHelpText('after', proxyHelp)
     .action((flags: ProxyFlags, command: Command) =>
-      flags.check === true ? check(listenAddressOf(flags.listen)) : withClient(serve)(flags, command),
+      flags.check === true ? check(listenAddressOf(flags.listen ?? defaultAddress)) : withClient(serve)(flags, command),
     );
 }
 
 async function serve({ client, options, interruption }: Context<ProxyFlags & ConnectionOptions>): Promise<void> {
-  const address = listenAddressOf(options.listen);
-  refuseLoop(address, completed(options).endpoints ?? defaultEndpoints);
+  const { endpoints = defaultEndpoints, token, tokenFile, cert } = completed(options);
+  if (options.listen === undefined && (token ?? tokenFile ?? cert) !== undefined) {
+    throw new CommandFailure(
+      `Whoever reaches the proxy can use its credentials. Add --listen unix:PATH for your user alone, or --listen ${defaultAddress} for every user of this machine or pod.`,
+      exitCodes.wrongUse,
+    );
+  }
+  const address = listenAddressOf(options.listen ?? defaultAddress);
+  refuseLoop(address, endpoints);
+  runAsDaemon();
   const interrupted = once(interruption(), 'abort');
   const server = new ProxyServer(new Forwarder(client));
   await server.listen(address);

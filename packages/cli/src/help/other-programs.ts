@@ -30,8 +30,9 @@ What raftctl does when:
     unusable                      otherwise retries.
   the token is refused            It exits with 4. If a token from --token-file expires or is
                                   revoked, it first waits 30 seconds for a new one.
-  it gets SIGINT, SIGTERM,        It sends SIGTERM to a running command and its child processes,
-    SIGHUP or SIGQUIT             waits for the command, and exits.
+  it gets SIGINT, SIGTERM or      It sends SIGTERM to a running command and its child processes,
+    SIGQUIT, or its terminal      waits for the command, and exits. Any other SIGHUP does that only
+    is closed                     with --once.
 
 Replacing the file:
   raftctl renames a new file over the old one, so it needs permission to write in that directory. A
@@ -105,38 +106,49 @@ Who may call it:
   is not localhost or a loopback address, an Authorization header, and paths with . or .. between
   slashes or backslashes. Use such a key in a transaction.
 
+Files:
+  You can replace the files of --token-file, --cacert, --cert and --key while the proxy runs. It
+  notices that within five seconds. The token file may be empty at the start.
+
 Requests:
   The proxy retries for --timeout, or for a second longer than the request's own timeout. Once it
   has reached a node, it also waits out an outage for as long as the request's wait lasts. It adds
   an Idempotency-Key and a Raftdb-Expiry to each write that has none, and never redirects. A write
   that it gives up on gets 504 OUTCOME_UNKNOWN if it may have been applied. If no node was reached,
-  the response is 503 NO_LEADER. The proxy has no cache.
+  the response is 503 NO_LEADER. The proxy has no cache. A caller may close its sending side after
+  a request, as nc -N does. For a lock or a watch, that counts as a disconnect.
 
 Locks:
   The caller renews and releases its locks. If it disconnects before it has the response, or that
-  is an error, the proxy cancels the request. It does not if the caller has sent an Idempotency-Key,
-  with which it can repeat the request. The refusal of a lock or lease has "mayHaveHappened": true
-  if an earlier attempt got no response.
+  is an error, the proxy cancels the request. It does not if the caller has sent an Idempotency-Key
+  or named a lease. Such a caller finds out whether it holds the lock by repeating the request. The
+  refusal of a lock or lease has "mayHaveHappened": true if an earlier attempt got no response.
 
 Watches:
   A stream continues at another node, for however long an outage lasts. Heartbeats continue
   meanwhile, but progress events do not. After a restore, in a rebuilt cluster or behind the
-  history, the stream gets the event gone. It gets the event end if the proxy stops, if a node
-  fails in the middle of a revision or initial state of more than 16 MiB, or if the token is
-  refused. The proxy first waits 30 seconds for a new one in --token-file.
+  history, the stream gets the event gone. It gets the event end if the proxy stops or the token is
+  refused. The proxy first waits 30 seconds for a new one in --token-file. An event of more than
+  32 KiB is passed on in pieces. Between those there are no heartbeats, and the connection is
+  closed in place of gone or end.
 
 Limits:
   A body can have up to 32 MiB, if the nodes accept that, and must arrive within 30 seconds. Beyond
   4,096 open requests, further ones get 503 OVERLOADED, except those that renew, check or release a
-  lock. Large requests wait while the proxy holds 64 MiB of them. If unread responses take as much,
-  the slowest callers are disconnected, and so is any caller that reads nothing for a minute. Up to
-  96 responses that are still arriving from the nodes need memory besides that.
+  lock. A caller whose response makes no progress for a minute is disconnected.
 
-Stopping:
-  On SIGINT or SIGTERM, the proxy stops listening, ends watches and waits, finishes the other
-  requests for up to --timeout, and exits with 0. For a probe, use --check or GET /livez.
+Memory:
+  The proxy holds 64 MiB of large requests, and as much of large responses. Further ones wait, and
+  if that takes a second, the slowest callers are disconnected. A watch is read from the node only
+  as fast as its caller reads. The whole process needs at most 500 MiB, plus 256 KiB for each open
+  connection, and the size of a response that is larger than 32 MiB.
+
+Signals:
+  On SIGINT or SIGTERM, or if its terminal is closed, the proxy stops listening, ends watches and
+  waits, finishes the other requests for up to --timeout, and exits with 0. It ignores SIGHUP,
+  SIGUSR1 and SIGUSR2. For a probe, use --check or GET /livez.
 
 Examples:
-  raftctl proxy --endpoints host-01,host-02,host-03 --cacert ca.crt --token-file app.token
-  raftctl proxy --listen unix:/run/app/raftdb.sock
+  raftctl proxy --endpoints host-01,host-02,host-03
+  raftctl proxy --cacert ca.crt --token-file app.token --listen unix:/run/app/raftdb.sock
   raftctl proxy --check`;

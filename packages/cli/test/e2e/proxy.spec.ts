@@ -75,6 +75,27 @@ it('listens on a private Unix socket, which it takes over after a crash but not 
   expect(existsSync(socketPath)).toBe(false);
 });
 
+it.each<Record<string, string>>([{ RAFTDB_TOKEN_FILE: 'token' }, { RAFTDB_TOKEN: 'a.b' }, { RAFTDB_CERT: 'token' }])(
+  'does not choose an address for the credentials %j',
+  async (variables) => {
+    expect(await endOf(startIn(folder, ['proxy'], variables))).toMatchObject({
+      code: 2,
+      errors: expect.stringMatching(/--listen unix:PATH .* --listen 127\.0\.0\.1:8090/),
+    });
+  },
+);
+
+it('accepts a burst of connections on a Unix socket while it is paused', async () => {
+  const socketPath = join(folder, 'burst.sock');
+  const proxy = await start(socketPath);
+  proxy.kill('SIGSTOP');
+  const requests = Array.from({ length: 700 }, () => request({ socketPath, path: '/livez', agent: false }).end());
+  const statuses = Promise.all(requests.map(async (each) => (await responseTo(each)).resume().statusCode));
+  await Promise.race([statuses, Promise.all(requests.map((each) => once(each, 'finish')))]);
+  proxy.kill('SIGCONT');
+  expect(new Set(await statuses)).toEqual(new Set([200]));
+});
+
 it('refuses to be its own endpoint, and names a missing directory', async () => {
   const [port = 0] = await freePorts(1);
   expect(await run('--listen', `127.0.0.1:${port}`, '--endpoints', `localhost:${port}`)).toMatchObject({
