@@ -286,7 +286,7 @@ export default {
       from: { path: '^packages/console/src/' },
       to: {
         path: '^src/|^packages/(cli|client)/src/',
-        pathNot: '^src/shared/protocol/(concealed|json-pointer|rollback|tokens)|^packages/client/src/values/bytes',
+        pathNot: '^src/shared/protocol/(concealed|json-pointer|rollback|tokens)|^packages/client/src/values/(bytes|bigint-json)',
       },
     },
     { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },

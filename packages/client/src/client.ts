@@ -46,6 +46,7 @@ import type { TlsOptions, Transport } from './transport/transport.js';
 import { UpdateTime } from './updating/update-time.js';
 import { UpdateQueues } from './updating/updates.js';
 import type { Updated, UpdateOptions, Updater } from './updating/updates.js';
+import { bigintJson } from './values/bigint-json.js';
 import { jsonOf } from './values/checked-json.js';
 import { warnOfSecondArgument } from './warnings.js';
 import { CachedKeys } from './watching/cached-keys.js';
@@ -139,8 +140,9 @@ export interface ClientOptions {
    */
   readonly onAttempt?: ((report: AttemptReport) => void) | undefined;
   /**
-   * A {@link JsonFormat} to use instead of `JSON`, for example to keep numbers of more than 15 digits. With
-   * {@link exactJson}, values are not parsed.
+   * A {@link JsonFormat} for values. The default is like `JSON`, but rounds no integer: one that JavaScript would print
+   * with other digits, such as a 64-bit ID, is read as a `bigint`, and a `bigint` is stored as a number. Pass `JSON` to
+   * get rounded numbers instead. With {@link exactJson}, values are not parsed.
    */
   readonly json?: JsonFormat | undefined;
   /**
@@ -229,7 +231,7 @@ export class RaftdbClient extends Reader {
       waitWhenLimited = false,
       batching = true,
       onAttempt,
-      json = JSON,
+      json = bigintJson,
       runtime = systemRuntime,
     } = given;
     const endpoints = new Endpoints(given, runtime);

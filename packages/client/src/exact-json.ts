@@ -49,10 +49,13 @@ function stringify(value: unknown): string {
   return textOf(value, '', new Set()) ?? 'null';
 }
 
-/** Follows `JSON.stringify` in everything but {@link RawJson}. @param ancestors - The objects that contain the value. */
+/** Follows `JSON.stringify` in everything but {@link RawJson} and `bigint`. @param ancestors - The objects that contain the value. */
 function textOf(given: unknown, name: string, ancestors: Set<object>): string | undefined {
   const { toJSON } = (given ?? {}) as { readonly toJSON?: unknown };
-  const value: unknown = typeof toJSON === 'function' ? toJSON.call(given, name) : given;
+  const value: unknown = typeof toJSON === 'function' && typeof given !== 'bigint' ? toJSON.call(given, name) : given;
+  if (typeof value === 'bigint') {
+    return String(value);
+  }
   if (typeof value !== 'object' || value === null || isBoxed(value)) {
     return JSON.stringify(value);
   }

@@ -1,5 +1,6 @@
 import type { BatchResult } from '../../../src/shared/protocol/batches.js';
 import { depthOf, exactJson } from './exact-json.js';
+import { isStandard } from './json-format.js';
 import type { JsonFormat } from './json-format.js';
 import type { Operation } from './requests/call.js';
 import { toBase64 } from './values/bytes.js';
@@ -40,7 +41,7 @@ export function getOperation({ key, options, format }: Read, form: 'value' | 'it
   if (
     options.revision !== undefined ||
     options.minRevision !== undefined ||
-    (format !== JSON && format !== exactJson)
+    (!isStandard(format) && format !== exactJson)
   ) {
     return undefined;
   }
@@ -115,7 +116,7 @@ function membersOf(members: Readonly<Record<string, unknown>>): string {
 /** Whether a value can neither make a node refuse the whole body, nor add members or operations of its own. */
 function isHarmless(json: string, format: JsonFormat): boolean {
   const mayHaveLoneSurrogate = /\\ud[89a-f]/i.test(json);
-  return depthOf(json) <= valueDepthMax && !mayHaveLoneSurrogate && (format === JSON || isJson(json));
+  return depthOf(json) <= valueDepthMax && !mayHaveLoneSurrogate && (isStandard(format) || isJson(json));
 }
 
 function isJson(text: string): boolean {

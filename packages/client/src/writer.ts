@@ -94,8 +94,8 @@ export class Writer {
    * Writes one key. A `Uint8Array` or `Buffer` is stored as bytes.
    *
    * Any other value is converted as by `JSON.stringify`, or by your own `json` option. `toJSON` methods are called, an
-   * instance of a class is stored as its enumerable fields, and `-0` becomes `0`. Fields that are `undefined`, symbol
-   * keys and named properties of arrays are omitted.
+   * instance of a class is stored as its enumerable fields, a `bigint` as a number, and `-0` as `0`. Fields that are
+   * `undefined`, symbol keys and named properties of arrays are omitted.
    *
    * @throws TypeError if the value contains something that JSON cannot represent, and the message says where. That
    *   applies to bytes inside an object or array, a `Map`, `Set`, `RegExp`, `Error`, `Promise`, function, symbol,

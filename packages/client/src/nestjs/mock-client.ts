@@ -5,6 +5,7 @@ import type { HeldLock } from '../locking/lock.js';
 import type { Namespace } from '../namespace.js';
 import type { Requester } from '../requests/requester.js';
 import { systemRuntime } from '../runtime.js';
+import { bigintJson } from '../values/bigint-json.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
 
@@ -19,7 +20,7 @@ export function lifecycleOf(client: object): Lifecycle {
 }
 
 export function formatOf(client: object): JsonFormat {
-  return internalsOf(client).format ?? JSON;
+  return internalsOf(client).format ?? bigintJson;
 }
 
 /** The name that a key or lock of the client has in the store. */

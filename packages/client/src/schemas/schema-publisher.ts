@@ -8,6 +8,7 @@ import type { JsonFormat } from '../json-format.js';
 import { asSentence, messageOf } from '../message-of.js';
 import type { Reader } from '../reader.js';
 import type { CallOptions } from '../requests/call.js';
+import { bigintJson } from '../values/bigint-json.js';
 import type { PublishableSchema } from './conversion.js';
 import { documentSchema, folderSchema } from './published-schema.js';
 import { checkedScope } from './schema-requests.js';
@@ -86,7 +87,7 @@ export class SchemaPublisher {
     if (stored === undefined) {
       return [];
     }
-    const value: unknown = this.format === exactJson ? JSON.parse(exactJson.stringify(stored)) : stored;
+    const value: unknown = this.format === exactJson ? bigintJson.parse(exactJson.stringify(stored)) : stored;
     const issue = await firstIssue(schema, value);
     if (issue === undefined) {
       return [];

@@ -9,6 +9,7 @@ import { queryOf } from '../keys.js';
 import type { Namespace } from '../namespace.js';
 import type { CallOptions } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
+import { bigintJson } from '../values/bigint-json.js';
 import { jsonOf } from '../values/checked-json.js';
 
 export interface PublishOptions extends CallOptions {
@@ -55,7 +56,7 @@ export class SchemaRequests {
     const { requester, names } = this;
     const text = await requester.text({ ...options, kind: 'read', method: 'GET', path: '/schema' });
     // The program's format would take a member named `value` for a stored value.
-    const { schemas } = JSON.parse(text) as SchemaList;
+    const { schemas } = (requester.format === JSON ? JSON : bigintJson).parse(text) as SchemaList;
     return schemas
       .filter((each) => ('key' in each ? each.key : each.prefix).startsWith(names.prefix))
       .map((each) => ('key' in each ? names.relativeItem(each) : { ...each, prefix: names.relative(each.prefix) }));

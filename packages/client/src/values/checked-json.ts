@@ -1,4 +1,5 @@
 import { exactJson, isRawJson } from '../exact-json.js';
+import { isStandard } from '../json-format.js';
 import type { JsonFormat } from '../json-format.js';
 import { isBytes } from './bytes.js';
 import { replacesInstance, writesOwnForm } from './format-probe.js';
@@ -61,17 +62,21 @@ class LossFinder {
     if (depth > depthMax) {
       throw new TypeError('A value must be JSON-serializable: this one contains itself, or is nested too deeply.');
     }
-    // A format that does not know BigInt throws, so there is no need to probe it for each one.
-    if (typeof part === 'bigint' && this.format !== JSON && this.format !== exactJson) {
+    if (this.acceptsAsBigint(part)) {
       return null;
     }
     const loss = this.inJsonForm(jsonFormOf(part, name), name, depth);
     return loss === null || this.isHandled(part, name, loss) ? null : { ...loss, path: stepTo(name) + loss.path };
   }
 
+  /** A format that does not know BigInt throws, so there is no need to probe it for each one. */
+  private acceptsAsBigint(part: unknown): boolean {
+    return typeof part === 'bigint' && this.format !== JSON;
+  }
+
   private inJsonForm(form: unknown, name: Name, depth: number): Loss | null {
     if (typeof form !== 'object' || form === null) {
-      return primitiveLoss(form, name);
+      return this.acceptsAsBigint(form) ? null : primitiveLoss(form, name);
     }
     if (Array.isArray(form)) {
       return this.inElements(form, depth + 1);
@@ -105,7 +110,7 @@ class LossFinder {
 
   /** Whether the format has its own way to write the part with the loss, or a class instance around it. */
   private isHandled(part: unknown, name: Name, { path }: Loss): boolean {
-    if (this.format === JSON || (path !== '' && (Array.isArray(part) || isPlain(part as object)))) {
+    if (isStandard(this.format) || (path !== '' && (Array.isArray(part) || isPlain(part as object)))) {
       return false;
     }
     return path === '' ? writesOwnForm(this.format, part, name) : replacesInstance(this.format, part as object, name);
@@ -136,7 +141,7 @@ function primitiveLoss(part: unknown, name: Name): Loss | null {
         ? null
         : lossOf('NaN, Infinity or an invalid Date', 'would be stored as null. Store null or a string instead');
     case 'bigint':
-      return lossOf('bigint', 'has no JSON form. Convert it to a string, or set the option json');
+      return lossOf('bigint', 'has no form in plain JSON. Convert it to a string, or leave out the option json');
     case 'undefined':
       return typeof name === 'string' ? null : lossOf('undefined', `${stored}. Use null instead`);
     case 'function':

@@ -1,3 +1,4 @@
+import { isStandard } from '../json-format.js';
 import type { JsonFormat } from '../json-format.js';
 
 interface Results {
@@ -16,7 +17,7 @@ export function withPlainSums(format: JsonFormat): JsonFormat {
     restoreSums(parsed, JSON.parse(text) as Results);
     return parsed;
   };
-  return format === JSON ? JSON : { parse, stringify: (value) => format.stringify(value) };
+  return isStandard(format) ? format : { parse, stringify: (value) => format.stringify(value) };
 }
 
 /** @param wire - The same response as plain JSON. */

@@ -1,3 +1,4 @@
+import { isStandard } from '../json-format.js';
 import type { JsonFormat } from '../json-format.js';
 import { fromBase64, isBytes, toBase64 } from './bytes.js';
 
@@ -26,7 +27,7 @@ export function parseWithBytes(text: string, format: JsonFormat): unknown {
   const parsed = format.parse(text);
   if (text.includes('base64"')) {
     // Another format may have turned the base64 into anything.
-    restoreBytes(parsed, format === JSON ? parsed : JSON.parse(text));
+    restoreBytes(parsed, isStandard(format) ? parsed : JSON.parse(text));
   }
   return parsed;
 }

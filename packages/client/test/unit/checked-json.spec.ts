@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import * as fc from 'fast-check';
 import { exactJson, rawJson } from '../../src/index.js';
 import type { JsonFormat, RaftdbClient } from '../../src/index.js';
+import { bigintJson } from '../../src/values/bigint-json.js';
 import { jsonOf } from '../../src/values/checked-json.js';
 import { scriptedClient, useVirtualTime } from '../support/scripted-client.js';
 
@@ -70,6 +71,7 @@ afterEach(() => {
 
 describe.each([
   ['JSON', JSON],
+  ['bigintJson', bigintJson],
   ['exactJson', exactJson],
   ['reversing', reversing],
 ])('the format %s', (_name, format) => {

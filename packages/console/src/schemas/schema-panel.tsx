@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from 'raftdb-client';
+import { bigintJson } from '../../../client/src/values/bigint-json.js';
 import { CodeField } from '../keys/editor/code/code-field.js';
 import { submitOnShortcut } from '../keys/editor/value-field.js';
 import { requireJson } from '../lib/json-text.js';
@@ -79,7 +80,7 @@ function SchemaForm({ scope, attached, onWritten, draft }: SchemaProps & { reado
   const put = ({ text, nested }: SchemaEdit, options: { dryRun: boolean; after?: string }): Promise<SchemaReport> => {
     const json = text.replace(/^\uFEFF/, '');
     requireJson(json, 'schema');
-    return client.putSchema(scope, JSON.parse(json) as JsonSchema, { nested, ...options });
+    return client.putSchema(scope, bigintJson.parse(json) as JsonSchema, { nested, ...options });
   };
   const send = async (dryRun: boolean): Promise<void> => {
     setOutcome(null);

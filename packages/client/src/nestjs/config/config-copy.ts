@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { FileQueue } from '../../../../../src/shared/io/file-queue.js';
+import { isStandard } from '../../json-format.js';
 import type { JsonFormat } from '../../json-format.js';
 import { isBytes } from '../../values/bytes.js';
 import { parseWithBytes, withBase64 } from '../../values/wire-form.js';
@@ -70,7 +71,7 @@ export class ConfigCopy {
     if (!entries.some(([, value]) => isBytes(value))) {
       const content = this.contentOf(entries);
       const text = format.stringify(content) ?? '';
-      if (!isListing(text) && (format === JSON || isDeepStrictEqual(format.parse(text), content))) {
+      if (!isListing(text) && (isStandard(format) || isDeepStrictEqual(format.parse(text), content))) {
         return text;
       }
     }
