@@ -249,7 +249,7 @@ export default {
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
         pathNot:
-          '^packages/client/src/|^src/shared/(protocol/|io/|lib/(address|assert|duration|json/))|node_modules/(croner|@exodus/bytes)/',
+          '^packages/client/src/|^src/shared/(protocol/|io/|rules/open-prefix|lib/(address|assert|duration|json/))|node_modules/(croner|@exodus/bytes)/',
         dependencyTypesNot: ['core'],
       },
     },
@@ -286,7 +286,8 @@ export default {
       from: { path: '^packages/console/src/' },
       to: {
         path: '^src/|^packages/(cli|client)/src/',
-        pathNot: '^src/shared/protocol/(concealed|json-pointer|rollback|tokens)|^packages/client/src/values/(bytes|bigint-json)',
+        pathNot:
+          '^src/shared/protocol/(concealed|json-pointer|rollback|tokens)|^src/shared/rules/open-prefix|^packages/client/src/values/(bytes|bigint-json)',
       },
     },
     { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },

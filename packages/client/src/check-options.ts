@@ -1,3 +1,4 @@
+import { whyPrefixIsOpen } from '../../../src/shared/rules/open-prefix.js';
 import type { CallOptions } from './requests/call.js';
 
 type Check = readonly [fits: (value: unknown) => boolean, what: string];
@@ -58,6 +59,8 @@ const checks = {
   lease: text,
   level: [(value) => ['stale', 'default', 'consistent'].includes(String(value)), "'stale', 'default' or 'consistent'"],
   limit: count,
+  literal: yesOrNo,
+  literalNamespace: yesOrNo,
   max: integer,
   min: integer,
   minRevision: revision,
@@ -132,5 +135,13 @@ export function callOptionsOf({ signal, timeoutMs }: CallOptions): CallOptions {
 export function requireText(what: string, value: unknown): void {
   if (typeof value !== 'string') {
     throw new TypeError(`${what} must be a string, not ${value === null ? 'null' : typeof value}.`);
+  }
+}
+
+/** @throws TypeError if a deletion of the prefix would reach neighbouring names, unless it is marked as literal. */
+export function requireDeletable(prefix: string, { literal }: { readonly literal?: boolean | undefined }): void {
+  const reason = literal === true ? null : whyPrefixIsOpen(prefix);
+  if (reason !== null) {
+    throw new TypeError(`${reason}, or pass literal: true. Nothing was changed.`);
   }
 }

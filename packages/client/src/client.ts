@@ -54,6 +54,7 @@ import type { CacheOptions } from './watching/cached-keys.js';
 import { openHolderWatch, openWatch } from './watching/open-watch.js';
 import { requireSelection } from './watching/selection.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
+import type { PrefixOptions } from './writer.js';
 
 export interface ClientOptions {
   /**
@@ -85,6 +86,8 @@ export interface ClientOptions {
   readonly tokenFile?: string | undefined;
   /** A prefix for all keys and lock names, as with the method `namespace`. */
   readonly namespace?: string | undefined;
+  /** Accepts any `namespace`, as the option `literal` of that method does. */
+  readonly literalNamespace?: boolean | undefined;
   /** The certificates for a private CA or for mutual TLS. See {@link TlsOptions}. */
   readonly tls?: TlsOptions | undefined;
   /** The default time limit of a call, with all retries and the wait for a connection. Default: 15,000. */
@@ -163,6 +166,7 @@ const clientNames = [
   'token',
   'tokenFile',
   'namespace',
+  'literalNamespace',
   'tls',
   'timeoutMs',
   'attemptMs',
@@ -225,7 +229,8 @@ export class RaftdbClient extends Reader {
     const given = isList ? { endpoints: options as ClientOptions['endpoints'] } : (options as ClientOptions);
     checkOptions('RaftdbClient', given, clientNames);
     const {
-      namespace = '',
+      namespace,
+      literalNamespace,
       timeoutMs = 15_000,
       attemptMs = 6000,
       waitWhenLimited = false,
@@ -234,6 +239,8 @@ export class RaftdbClient extends Reader {
       json = bigintJson,
       runtime = systemRuntime,
     } = given;
+    const keyNames =
+      namespace === undefined ? Namespace.root : Namespace.root.child(namespace, literalNamespace, 'literalNamespace');
     const endpoints = new Endpoints(given, runtime);
     const credentials = credentialsOf(given);
     const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined, given.limitsTokenWait);
@@ -256,22 +263,26 @@ export class RaftdbClient extends Reader {
         json,
       }),
       null,
-      new Namespace(namespace),
+      keyNames,
     );
   }
 
   /**
    * Returns a client that adds `prefix` to every key and lock name, also in watches and transactions, and removes it
-   * from the results. End the prefix with a slash, because none is added. Both clients share their connections, and
-   * `close()` closes both.
+   * from the results. Both clients share their connections, and `close()` closes both.
    *
    * Errors contain the full names of keys, and `request()` does not add the prefix. `backup()`, `restore()` and
    * `deletePrefix('')` are refused in a namespace. A subclass with `#private` fields needs the option `namespace`
    * instead of this method.
+   *
+   * @throws TypeError if the prefix is empty or ends in a letter or digit, unless you pass `literal: true`.
    */
-  namespace(prefix: string): this {
+  namespace(prefix: string, options: PrefixOptions = {}): this {
     requireText('A prefix', prefix);
-    return Object.create(this, { keyNames: { value: new Namespace(this.keyNames.fullPrefix(prefix)) } }) as this;
+    checkOptions('namespace', options, ['literal']);
+    return Object.create(this, {
+      keyNames: { value: this.keyNames.child(prefix, options.literal, 'literal') },
+    }) as this;
   }
 
   /**

@@ -49,7 +49,7 @@ export { CachedKeys } from './watching/cached-keys.js';
 export type { CacheOptions } from './watching/cached-keys.js';
 export type { WatchEvent, WatchOptions } from './watching/watch.js';
 export { Writer } from './writer.js';
-export type { Condition, DeleteOptions, IncrementOptions, Lifetime, PutOptions } from './writer.js';
+export type { Condition, DeleteOptions, IncrementOptions, Lifetime, PrefixOptions, PutOptions } from './writer.js';
 export type {
   Change,
   Deleted,

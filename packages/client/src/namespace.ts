@@ -1,4 +1,5 @@
 import type { FolderPage, Holder } from '../../../src/shared/protocol/answers.js';
+import { whyPrefixIsOpen } from '../../../src/shared/rules/open-prefix.js';
 import { requireText } from './check-options.js';
 import { RaftdbError } from './errors.js';
 import type { OperationResult, Transaction, TransactionAnswer } from './transactions.js';
@@ -14,6 +15,23 @@ export class Namespace {
   static readonly root = new Namespace('');
 
   constructor(readonly prefix: string) {}
+
+  /**
+   * The namespace of a prefix within this one.
+   *
+   * @param option - The name under which the caller takes `literal`.
+   * @throws TypeError if the prefix does not keep the keys of others out, unless it is marked as literal.
+   */
+  child(prefix: string, literal: boolean | undefined, option: string): Namespace {
+    const reason =
+      prefix === '' ? 'An empty namespace covers all keys. Name a prefix, such as "app/"' : whyPrefixIsOpen(prefix);
+    if (reason !== null && literal !== true) {
+      throw new TypeError(
+        `${reason}, or pass ${option}: true. Only the literal form keeps the existing keys and locks.`,
+      );
+    }
+    return new Namespace(this.prefix + prefix);
+  }
 
   /** The name of a key or lock in the store. @throws RaftdbError for an empty one, which nodes refuse without a namespace. */
   full(name: string): string {

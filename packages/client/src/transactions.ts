@@ -13,7 +13,7 @@ export type TransactionCondition =
 
 export type Comparison = '=' | '!=' | '<' | '>';
 
-/** One step of a transaction. */
+/** One step of a transaction. `deletePrefix` needs `literal` for the same prefixes as the method of that name. */
 export type Operation =
   | {
       readonly op: 'put';
@@ -33,7 +33,7 @@ export type Operation =
       readonly lease?: string | undefined;
     }
   | { readonly op: 'delete' | 'get'; readonly key: string }
-  | { readonly op: 'deletePrefix'; readonly prefix: string }
+  | { readonly op: 'deletePrefix'; readonly prefix: string; readonly literal?: boolean | undefined }
   | {
       readonly op: 'list';
       readonly prefix: string;

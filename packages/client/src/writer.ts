@@ -1,5 +1,5 @@
 import type { Deleted, Incremented, Written } from '../../../src/shared/protocol/answers.js';
-import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
+import { callNames, callOptionsOf, checkOptions, requireDeletable, requireText } from './check-options.js';
 import { hasCode, RaftdbError } from './errors.js';
 import type { JsonFormat } from './json-format.js';
 import { pathOf, queryOf, survivesInPath } from './keys.js';
@@ -53,6 +53,11 @@ export interface IncrementOptions extends CallOptions {
 }
 
 export interface DeleteOptions extends CallOptions, Condition {}
+
+export interface PrefixOptions {
+  /** Accepts a prefix that does not end with a separator, such as `tenants/1`, which also covers `tenants/10/`. */
+  readonly literal?: boolean | undefined;
+}
 
 /** The lock under which all writes of a writer count. */
 export interface Fence {
@@ -229,10 +234,15 @@ export class Writer {
     });
   }
 
-  /** Deletes all keys that begin with a prefix, atomically. */
-  async deletePrefix(prefix: string, options: CallOptions = {}): Promise<Deleted> {
+  /**
+   * Deletes all keys that begin with a prefix, atomically.
+   *
+   * @throws TypeError if the prefix ends in a letter or digit, unless you pass `literal: true`.
+   */
+  async deletePrefix(prefix: string, options: CallOptions & PrefixOptions = {}): Promise<Deleted> {
     requireText('A prefix', prefix);
-    checkOptions('deletePrefix', options, callNames);
+    checkOptions('deletePrefix', options, ['literal', ...callNames]);
+    requireDeletable(prefix, options);
     const full = this.keyNames.full(prefix);
     return this.write<Deleted>(options, {
       method: 'DELETE',

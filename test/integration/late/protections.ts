@@ -86,7 +86,7 @@ export const protections: Readonly<Record<string, Scenario | string>> = {
     hasEffect: async (client) => (await client.request<History>('GET', '/key/k?history=true')).changes.length === 1,
   },
   'POST /key': keyWrite((client) => client.putMany({ k: 1 })),
-  'DELETE /key': keyWrite((client) => client.deletePrefix('k')),
+  'DELETE /key': keyWrite((client) => client.deletePrefix('k', { literal: true })),
   'POST /txn': keyWrite((client) => client.txn({ then: [{ op: 'put', key: 'k', value: 1 }] })),
   'POST /batch': keyWrite((client) =>
     client.request('POST', '/batch', {

@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 beforeEach(async () => {
-  await Promise.all([client.deletePrefix('a'), client.deletePrefix('b')]);
+  await Promise.all([client.deletePrefix('a', { literal: true }), client.deletePrefix('b', { literal: true })]);
 });
 
 function raftctl(command: string, input: string | Buffer = ''): Promise<Run> {

@@ -86,7 +86,9 @@ describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
     const recover = await remember();
     await cli.client.putMany({ 'a/permanent': 2, 'a/gone': 2 });
     await cli.client.put('a/x', 2, { ttl: '1h' });
-    await Promise.all(['a/x', 'a/gone', 'a/lock', 'outside'].map((key) => cli.client.deletePrefix(key)));
+    await Promise.all(
+      ['a/x', 'a/gone', 'a/lock', 'outside'].map((key) => cli.client.deletePrefix(key, { literal: true })),
+    );
     expect((await recover({ prune: true })).errors).toContain('Skipped 4 keys that had');
     expect(await cli.stored()).toEqual({ 'a/x': '1', 'a/same': '1', 'a/permanent': '2' });
   });
@@ -272,7 +274,7 @@ it('promises no undo for a folder that had only expiring keys', async () => {
 
 it('pages through the deleted keys that were permanent and are still missing', async () => {
   await Promise.all([lock('d/1'), cli.client.putMany({ 'd/2': 1, 'd/3': 1, 'd/4': 1, d0: 1 })]);
-  const { revision } = await cli.client.deletePrefix('d');
+  const { revision } = await cli.client.deletePrefix('d', { literal: true });
   await cli.client.put('d/3', 1);
   const page = (query: string) => cli.client.request<DeletionPage>('GET', `/key?prefix=d/&deleted=true&${query}`);
   expect(await page('limit=2')).toMatchObject({ deletions: [{ key: 'd/2', revision, token: null }], next: 'd/2' });

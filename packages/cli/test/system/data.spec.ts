@@ -39,7 +39,7 @@ async function clear(): Promise<void> {
   for await (const { key } of client.list('', { keysOnly: true })) {
     initials.add(Array.from(key)[0] ?? '');
   }
-  await Promise.all([...initials].map((initial) => client.deletePrefix(initial)));
+  await Promise.all([...initials].map((initial) => client.deletePrefix(initial, { literal: true })));
 }
 
 beforeEach(clear);
@@ -125,7 +125,7 @@ it('exports one revision while keys come and go', async () => {
     override async *list<Value>(prefix?: string): AsyncGenerator<Item<Value>, void> {
       await client.put('z/new', 1);
       const { revision } = await client.putMany({ 'z/new-ttl': 1, 'z/old-by-now': 1 }, { ttl: '1h' });
-      await client.deletePrefix('z/old');
+      await client.deletePrefix('z/old', { literal: true });
       yield* client.list<Value>(prefix, { revision });
     }
   }

@@ -1,3 +1,4 @@
+import { requireDeletable } from '../check-options.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Reader } from '../reader.js';
 import { CopyError } from './copy-error.js';
@@ -25,10 +26,14 @@ const scanPageKeys = 5000;
  * @param store - A client with the option `json: exactJson`, so that values are copied without being parsed.
  * @throws CopyError with a {@link CopyFailure} as its `reason`, or the `RaftdbError` of a request if no step preceded
  *   it.
+ * @throws TypeError if the prefix of a move ends in a letter or digit, unless you pass `literal: true`.
  */
 export async function copyKeys(store: Reader, request: CopyRequest): Promise<Copied> {
   if (request.prefix !== true) {
     return copyKey(store, request);
+  }
+  if (request.move === true) {
+    requireDeletable(request.from, request);
   }
   const total = await checkFolder(store, request);
   let copied: Copied | undefined;

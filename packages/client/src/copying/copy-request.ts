@@ -11,6 +11,8 @@ export interface CopyRequest {
   readonly prefix?: boolean | undefined;
   /** Deletes each source key in the transaction that writes its copy. */
   readonly move?: boolean | undefined;
+  /** Lets a move take a prefix such as `tenants/1`, which also covers `tenants/10/`. */
+  readonly literal?: boolean | undefined;
   /** Accepts an existing destination. Its keys are replaced if the source has them too, and otherwise stay. */
   readonly overwrite?: boolean | undefined;
   /** Accepts a folder beyond {@link copyLimits}. Each step is atomic, but the whole is not. */

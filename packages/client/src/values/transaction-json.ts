@@ -1,3 +1,4 @@
+import { requireDeletable } from '../check-options.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Operation, Transaction, TransactionCondition } from '../transactions.js';
 import { isBytes } from './bytes.js';
@@ -8,7 +9,11 @@ type Part = Operation | TransactionCondition;
 
 const branchNames = ['if', 'then', 'else'] as const;
 
-/** The body of `POST /txn`. @throws TypeError for a value that {@link jsonOf} refuses. Other mistakes are left to the node. */
+/**
+ * The body of `POST /txn`.
+ *
+ * @throws TypeError for what {@link jsonOf} or {@link requireDeletable} refuses. Other mistakes are left to the node.
+ */
 export function transactionJson(transaction: Transaction, format: JsonFormat): string | undefined {
   return format.stringify(encodeTransaction(transaction, format, ''));
 }
@@ -26,6 +31,13 @@ function encodeTransaction(transaction: Transaction, format: JsonFormat, place: 
 }
 
 function encodePart(part: Part, format: JsonFormat, place: string): object {
+  if ('op' in part && part.op === 'deletePrefix') {
+    const { literal, ...operation } = part;
+    if (typeof part.prefix === 'string') {
+      requireDeletable(part.prefix, { literal });
+    }
+    return operation;
+  }
   if (!('value' in part)) {
     return 'op' in part && part.op === 'txn' ? encodeTransaction(part, format, place) : part;
   }

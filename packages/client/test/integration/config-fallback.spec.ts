@@ -92,7 +92,7 @@ async function perform({ kind, number }: Step, key: string, versions: Versions):
       return [];
     case 'delete':
     case 'deletePrefix':
-      await admin[kind](key);
+      await (kind === 'delete' ? admin.delete(key) : admin.deletePrefix(key, { literal: true }));
       return versions[0] === undefined ? [] : [undefined];
     case 'rollback':
       return versions.length === 0 ? [] : rollBack(key, number);

@@ -26,7 +26,7 @@ test.each([
 ])(
   'an erase in the namespace "%s" of %s follows the writes before it, even if they are not awaited',
   async (prefix, key) => {
-    const store = client.namespace(prefix);
+    const store = client.namespace(prefix, { literal: true });
 
     const [, , { revision }, { oldest }] = await Promise.all([
       store.put(key, 'leaked'),

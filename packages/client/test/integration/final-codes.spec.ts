@@ -133,7 +133,7 @@ function generatedCall(random: Random, writer: Writer, { key, lease }: Record<'k
     () => writer.putRaw(key, new Uint8Array([1]), putOptions),
     () => writer.putMany({ [key]: 1 }, lifetime),
     () => writer.delete(key, condition),
-    () => writer.deletePrefix(key),
+    () => writer.deletePrefix(key, { literal: true }),
     () => writer.increment(key, { ...bounds, ...lifetime }),
     () => writer.txn({ if: [{ key, exists: true }], then: [operation()], else: [operation()] }),
   ])();

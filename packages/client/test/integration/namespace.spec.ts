@@ -76,7 +76,7 @@ it('lists, counts and deletes only its own keys, over several pages', async () =
   expect((await all(app.list('', { pageSize: 1 }))).map(({ key }) => key)).toEqual(['', 'a', 'b/c', 'b/d', 'e']);
   expect(await all(app.children('', { pageSize: 1, after: 'a' }))).toMatchObject([{ prefix: 'b/' }, { key: 'e' }]);
   expect(await app.page('b/', { pageSize: 1 })).toMatchObject({ items: [{ key: 'b/c' }], next: 'b/c' });
-  expect([await app.count(), await app.deletePrefix('a')]).toMatchObject([5, { deleted: 1 }]);
+  expect([await app.count(), await app.deletePrefix('a', { literal: true })]).toMatchObject([5, { deleted: 1 }]);
 });
 
 it('confines the conditions, operations and results of nested transactions', async () => {
@@ -88,7 +88,7 @@ it('confines the conditions, operations and results of nested transactions', asy
         { lock: name, fence },
       ],
       then: [
-        { op: 'deletePrefix', prefix: 'd' },
+        { op: 'deletePrefix', prefix: 'd', literal: true },
         {
           op: 'txn',
           if: [{ key: 'app0', exists: true }],

@@ -67,7 +67,7 @@ it('shares one watch among the waiters of a client, and opens none without conte
   const holder = await enter('a', {}, client);
   await holder.held;
   expect(watches).toBe(0);
-  const waiters = [await enter('b', {}, client), await enter('c', {}, client.namespace(''))];
+  const waiters = [await enter('b', {}, client), await enter('c', {}, client.namespace('', { literal: true }))];
   await pause(500);
   await Promise.all([holder, ...waiters].map(({ release }) => release()));
   expect([watches, client.backgroundStatus()]).toEqual([1, []]);

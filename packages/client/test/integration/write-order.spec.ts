@@ -50,7 +50,7 @@ const writes: ((store: RaftdbClient, key: string, value: number) => Promise<{ re
   (store, key, value) => store.txn({ then: [{ op: 'txn', then: [{ op: 'put', key, value }] }] }),
   (store, key) => store.delete(key),
   (store, key) => store.deletePrefix(key.slice(0, -1)),
-  (store, key) => store.txn({ then: [{ op: 'deletePrefix', prefix: key }] }),
+  (store, key) => store.txn({ then: [{ op: 'deletePrefix', prefix: key, literal: true }] }),
 ];
 
 const revisionsOf = async (calls: Promise<{ revision: number }>[]) =>
@@ -76,7 +76,7 @@ it('orders deletions of nested prefixes', async () => {
   const pairs = ['a', 'b', 'c', 'd', 'e', 'f'].map(async (name, index) => {
     await store.put(`${name}/x/y`, 1);
     const prefixes = index % 2 === 0 ? [name, `${name}/x`] : [`${name}/x`, name];
-    return Promise.all(prefixes.map((prefix) => store.deletePrefix(prefix)));
+    return Promise.all(prefixes.map((prefix) => store.deletePrefix(prefix, { literal: true })));
   });
   expect(await Promise.all(pairs)).toMatchObject(pairs.map(() => [{ deleted: 1 }, { deleted: 0 }]));
 });

@@ -151,7 +151,7 @@ test('locks are listed in byte order with their holders', async () => {
     token: 'app',
     waiters: 0,
   });
-  await client.deletePrefix('jobs');
+  await client.deletePrefix('jobs', { literal: true });
   expect(await all(client.locks())).toEqual([]);
 });
 

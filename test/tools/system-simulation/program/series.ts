@@ -45,7 +45,9 @@ function write(program: Program, key: string, value: number | null): Promise<unk
     return value === null ? client.delete(key, options) : client.put(key, value, options);
   }
   if (world.dice.chance(0.5)) {
-    return value === null ? client.deletePrefix(key, options) : client.putMany({ [key]: value }, options);
+    return value === null
+      ? client.deletePrefix(key, { ...options, literal: true })
+      : client.putMany({ [key]: value }, options);
   }
   return client.txn({ then: [value === null ? { op: 'delete', key } : { op: 'put', key, value }] }, options);
 }
