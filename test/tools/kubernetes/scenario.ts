@@ -70,7 +70,7 @@ export async function connectSecurely({ shell, writer }: Pick<Context, 'shell' |
   await writer.connect({
     endpoints: 'https://raftdb:8091',
     tls: { ca: await generatedCa(shell) },
-    token: await shell.run(`${raftctl} token create writer --write ''`),
+    token: await shell.run(`${raftctl} token create writer --write-all`),
   });
 }
 

@@ -1,16 +1,17 @@
+import { Option } from 'commander';
 import type { Command } from 'commander';
+import { whyPrefixIsOpen } from '../../../../src/shared/rules/open-prefix.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
-import { confirm, shouldAsk } from '../confirm.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { deleteHelp } from '../help/keys.js';
-import { asFolder } from '../input.js';
 import { inLine } from '../output/escape.js';
-import { counted } from '../output/output.js';
+import { refuseFolderFlags } from '../recovery/folder-options.js';
 import { noteUndo } from '../recovery/undo.js';
 
 interface DeleteFlags {
   readonly prefix?: boolean;
+  readonly literal?: boolean;
   readonly yes?: boolean;
 }
 
@@ -19,28 +20,23 @@ export function addDeleteCommand(program: Command): void {
     .command('del <key...>')
     .aliases(['delete', 'rm'])
     .description('delete keys, or all keys with a prefix')
-    .option('--prefix', 'treat each key as a prefix: shop also matches shop-admin/, and shop/ does not')
-    .option('-y, --yes', 'at a terminal, do not ask if a prefix matches keys outside its folder')
+    .option('--prefix', 'treat each key as a prefix, such as shop/')
+    .option('--literal', 'with --prefix: accept a prefix such as shop, which includes shop-admin/')
+    .addOption(new Option('-y, --yes', 'the same as --literal').hideHelp())
     .addHelpText('after', deleteHelp)
-    .action(
-      withClient<DeleteFlags>(async (context, ...operands) => {
-        if (context.options.prefix === true && shouldAsk(context.options)) {
-          await confirmOutsideFolders(context, operands as string[]);
-        }
-        await deleteKeys(context, operands as string[]);
-      }),
-    );
+    .action(withClient<DeleteFlags>((context, ...operands) => deleteKeys(context, operands as string[])));
 }
 
 /** Each operand is a write of its own. */
 export async function deleteKeys(context: Context<DeleteFlags>, operands: readonly string[]): Promise<void> {
+  checkOperands(operands, context.options);
   const { client, output, options } = context;
   const matched: { readonly prefix: string; readonly revision: number; readonly keyCount: number }[] = [];
   let deleted = 0;
   let failure: CommandFailure | undefined;
   for (const key of operands) {
     try {
-      const result = await (options.prefix === true ? client.deletePrefix(key) : client.delete(key));
+      const result = await (options.prefix === true ? client.deletePrefix(key, { literal: true }) : client.delete(key));
       deleted += result.deleted;
       if (result.deleted > 0) {
         matched.push({ prefix: key, revision: result.revision - 1, keyCount: result.deleted });
@@ -68,24 +64,19 @@ export async function deleteKeys(context: Context<DeleteFlags>, operands: readon
   }
 }
 
-async function confirmOutsideFolders({ client }: Context<unknown>, prefixes: readonly string[]): Promise<void> {
-  const read = { level: 'consistent' } as const;
-  for (const prefix of prefixes.filter((each) => each !== asFolder(each))) {
-    const folder = asFolder(prefix);
-    const { items, prefixes: folders } = await client.page(prefix, {
-      ...read,
-      delimiter: '/',
-      keysOnly: true,
-      pageSize: 2,
-    });
-    const example = [...folders, ...items.map(({ key }) => key)].find((name) => name !== folder);
-    if (example !== undefined) {
-      const outside = (await client.count(prefix, read)) - (await client.count(folder, read));
-      await confirm(
-        inLine(
-          `This deletes ${counted(outside, 'key')} outside the folder ${JSON.stringify(folder)}, such as ${JSON.stringify(example)}.`,
-        ),
-      );
+/** Before the first deletion, so that a refused command changes nothing. */
+function checkOperands(operands: readonly string[], { prefix, literal, yes }: DeleteFlags): void {
+  if (prefix !== true) {
+    refuseFolderFlags({ literal });
+    return;
+  }
+  for (const operand of operands) {
+    if (operand === '') {
+      throw new CommandFailure('A prefix must not be empty. Nothing was changed.', exitCodes.wrongUse);
+    }
+    const reason = literal === true || yes === true ? null : whyPrefixIsOpen(operand);
+    if (reason !== null) {
+      throw new CommandFailure(inLine(`${reason}, or add --literal. Nothing was changed.`), exitCodes.wrongUse);
     }
   }
 }

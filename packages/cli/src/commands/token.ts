@@ -7,16 +7,14 @@ import type {
   TokenList,
   TokenRule,
 } from '../../../../src/shared/protocol/tokens.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { collect } from '../input.js';
-import type { Output } from '../output/output.js';
 import { ruleText, tokenTable } from '../output/token-table.js';
+import { addRuleOptions, rulesOf } from '../token-rules.js';
+import type { RuleFlags } from '../token-rules.js';
 
-interface RuleFlags {
-  readonly read?: readonly string[];
-  readonly write?: readonly string[];
-  readonly admin?: boolean;
+interface CreateFlags extends RuleFlags {
   readonly ttl?: string;
   readonly issuer?: string;
   readonly subject?: string;
@@ -35,14 +33,16 @@ export function addTokenCommands(program: Command): void {
         await output.result(tokens, () => tokenTable(tokens));
       }),
     );
-  addRules(token.command('create <name>').description('create a token and print it; its secret is shown only once'))
+  addRuleOptions(
+    token.command('create <name>').description('create a token and print it; its secret is shown only once'),
+  )
     .option('--ttl <time>', 'time to live, such as 90d')
     .option('--issuer <name>', 'in place of a secret, accept JWTs of this issuer with --subject or --group')
     .option('--subject <subject>', 'the subject of those JWTs')
     .option('--group <group>', 'a group in those JWTs')
     .action(
-      withClient<RuleFlags>(async ({ client, output, options }, name) => {
-        const body = { name, rules: rulesOf(options, output), ttl: options.ttl, binding: bindingOf(options) };
+      withClient<CreateFlags>(async ({ client, output, options }, name) => {
+        const body = { name, rules: await rulesOf(options), ttl: options.ttl, binding: bindingOf(options) };
         const made = await client.request<CreatedToken>('POST', '/token', {
           body,
           idempotencyKey: crypto.randomUUID(),
@@ -50,12 +50,12 @@ export function addTokenCommands(program: Command): void {
         await output.result(made, () => made.token || made.id);
       }),
     );
-  addRules(token.command('allow <id>').description('replace the permissions of a token')).action(
+  addRuleOptions(token.command('allow <id>').description('replace the permissions of a token')).action(
     withClient<RuleFlags>(async ({ client, output, options }, given = '') => {
       const id = idOf(given);
-      const body = { rules: rulesOf(options, output) };
-      const changed = await client.request<TokenInfo>('PATCH', `/token/${id}`, { body });
-      await output.result(changed, () => `Permissions of ${id}: ${body.rules.map(ruleText).join(', ')}`);
+      const rules = await rulesOf(options, () => storedRules(client, id));
+      const changed = await client.request<TokenInfo>('PATCH', `/token/${id}`, { body: { rules } });
+      await output.result(changed, () => `Permissions of ${id}: ${rules.map(ruleText).join(', ')}`);
     }),
   );
   token
@@ -92,7 +92,12 @@ export function addTokenCommands(program: Command): void {
     );
 }
 
-function bindingOf({ issuer, subject, group }: RuleFlags): TokenBinding | undefined {
+async function storedRules(client: RaftdbClient, id: string): Promise<readonly TokenRule[]> {
+  const { tokens } = await client.request<TokenList>('GET', '/token');
+  return tokens.find((each) => each.id === id)?.rules ?? [];
+}
+
+function bindingOf({ issuer, subject, group }: CreateFlags): TokenBinding | undefined {
   if ((issuer ?? subject ?? group) === undefined) {
     return undefined;
   }
@@ -109,31 +114,4 @@ function idOf(given: string): string {
     throw new CommandFailure('That is not a token id. `raftctl token list` shows the ids.', exitCodes.notFound);
   }
   return id;
-}
-
-function addRules(command: Command): Command {
-  return command
-    .option('--read <prefix>', 'allow reading keys with this prefix; can be repeated', collect)
-    .option('--write <prefix>', 'allow reading and writing keys with this prefix; can be repeated', collect)
-    .option('--admin', 'allow everything');
-}
-
-function rulesOf({ read = [], write = [], admin = false }: RuleFlags, output: Output): readonly TokenRule[] {
-  for (const prefix of [...read, ...write].filter((each) => each.endsWith('*'))) {
-    output.note(
-      `Warning: * is not a wildcard. To cover all keys with the prefix, use ${JSON.stringify(prefix.replace(/\*+$/, ''))}.`,
-    );
-  }
-  const rules = [
-    ...read.map((prefix) => ({ access: 'read' as const, prefix })),
-    ...write.map((prefix) => ({ access: 'write' as const, prefix })),
-    ...(admin ? [{ access: 'admin' as const }] : []),
-  ];
-  if (rules.length === 0) {
-    throw new CommandFailure(
-      'Specify at least one permission: --read app/, --write app/ or --admin.',
-      exitCodes.wrongUse,
-    );
-  }
-  return rules;
 }

@@ -41,9 +41,8 @@ Examples:
 
 export const deleteHelp = `
 Prefixes:
-  del --prefix shop deletes every key that begins with shop, including shop-admin/. At a terminal,
-  it asks first if keys outside shop/ match. It does not ask with --yes, or if its input or output
-  is redirected.
+  del --prefix shop/ deletes every key that begins with shop/. A prefix that ends in a letter or
+  digit needs --literal, because shop also matches shop-admin/.
 
 Undoing a deletion:
   del --prefix prints the rollback that undoes it to standard error. See raftctl rollback --help.

@@ -19,7 +19,7 @@ export function tokenTable(tokens: readonly TokenInfo[]): ReturnType<typeof tabl
   return tableOf(columns, rows);
 }
 
-/** A prefix is shown as `--read` and `--write` accept it. */
+/** A prefix is quoted as for a shell. */
 export function ruleText(rule: TokenRule): string {
   if (rule.access === 'admin') {
     return 'admin';

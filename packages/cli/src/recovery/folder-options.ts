@@ -12,7 +12,7 @@ export function addFolderOptions(command: Command): Command {
   return command
     .option('--diff', 'with --prefix: also show the old and new values')
     .option('--prune', 'with --prefix: delete the keys that were created since, except those with a lease or TTL')
-    .option('--literal', 'with --prefix: match like del --prefix, so that shop includes shop-admin/');
+    .option('--literal', 'with --prefix: add no slash, so that shop includes shop-admin/');
 }
 
 /** Call it when `--prefix` is missing, so that none of these flags is ignored. */

@@ -45,7 +45,7 @@ it('applies, promotes, shows who changed what, and rolls back', async () => {
 it('conceals values from a read-only token, and fails its dry run even without a change', async () => {
   await raftctl('schema set db -', 'writeOnly: true');
   await raftctl('config set db password -', 'hidden\n');
-  const reader = (await raftctl('token create reader --read db')).out.trim();
+  const reader = (await raftctl('token create reader --read db --literal')).out.trim();
   const [created] = JSON.parse((await raftctl('history db --diff -o json', '', reader)).out) as { changes: unknown }[];
   expect(created?.changes).toEqual([{ type: 'added', path: '/password' }]);
   expect(created).not.toHaveProperty('value');

@@ -56,7 +56,7 @@ describe.each(['token revoke', 'token allow --admin'])('raftctl %s', (command) =
   });
 });
 
-it('token list shows the expiry, and prefixes as the flags accept them', async () => {
+it('token list shows the expiry, and quotes prefixes as for a shell', async () => {
   const rules = [
     { access: 'write', prefix: 'app/' },
     { access: 'read', prefix: '' },
@@ -73,14 +73,26 @@ it('token list shows the expiry, and prefixes as the flags accept them', async (
   );
 });
 
-it('token create retries with the same idempotency key, and warns of a wildcard', async () => {
+it('token allow keeps a literal prefix that the token has, and refuses a new one', async () => {
+  const tokens = [{ id, rules: [{ access: 'read', prefix: 'shop' }] }];
+  await withServer(
+    (_request, response) => response.end(JSON.stringify({ tokens })),
+    async (endpoint) => {
+      const allow = (...flags: string[]) => raftctl(['token', 'allow', id, ...flags, '--endpoints', endpoint]);
+      expect(await allow('--read', 'shop', '--write', 'app/')).toMatchObject({ code: 0 });
+      expect(await allow('--read', 'shop', '--write', 'app')).toMatchObject({ code: 2 });
+    },
+  );
+});
+
+it('token create retries with the same idempotency key', async () => {
   const keys: unknown[] = [];
   await withServer(
     ({ headers }, response) =>
       keys.push(headers['idempotency-key']) === 1 ? response.destroy() : response.end('{"token":"a.b"}'),
     async (endpoint) => {
-      const run = await raftctl(['token', 'create', 'app', '--read', 'app/*', '--endpoints', endpoint]);
-      expect(run).toMatchObject({ code: 0, output: expect.stringContaining('not a wildcard') });
+      const run = await raftctl(['token', 'create', 'app', '--read', 'app/', '--endpoints', endpoint]);
+      expect(run).toMatchObject({ code: 0 });
     },
   );
   expect(keys).toEqual([expect.any(String), keys[0]]);

@@ -45,7 +45,7 @@ const commandsIn = ({ errors }: Run): string => errors.match(/raftctl rollback .
 it('prints an undo line that a shell runs, whatever the prefix contains', async () => {
   const prefixes = ["it's $HOME `id` !*\\/", '--prune', 'line\n\u001b[2J\u202Ea/'];
   await client.putMany(prefixes.map((prefix) => [`${prefix}x`, 1] as const));
-  const deletion = await shell('raftctl del --prefix -- "$@"', ...prefixes);
+  const deletion = await shell('raftctl del --prefix --literal -- "$@"', ...prefixes);
   expect(deletion).toMatchObject({ out: '3 deleted\n', errors: expect.stringMatching(/^([ -~]+\n){3}$/) });
   await shell(commandsIn(deletion));
   expect(await Promise.all(prefixes.map((prefix) => client.get(`${prefix}x`)))).toEqual([1, 1, 1]);
@@ -102,19 +102,6 @@ it('points to backups if the deleted folder does not fit the history, and restor
 });
 
 describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('at a terminal', () => {
-  it.each([
-    ['shop', 'no', true, 2],
-    ['shop', 'yes', true, 0],
-    ['shop --yes', '', false, 0],
-    ['shop/', '', false, 1],
-    ['shop-admin', '', false, 1],
-  ])('del --prefix %s with the answer "%s" asks: %s, and leaves %i keys', async (args, answer, asks, left) => {
-    await client.putMany({ 'shop/x': 1, 'shop-admin/x': 1 });
-    const { out } = await shell(`echo ${answer} | script -qec 'raftctl del --prefix ${args}' /dev/null`);
-    expect(out.includes('1 key outside the folder "shop/", such as "shop-admin/"')).toBe(asks);
-    expect(await client.count('shop')).toBe(left);
-  });
-
   it('config set only warns if its value has used up standard input', async () => {
     await client.put('typed', { b: 1 });
     await client.delete('typed');

@@ -66,7 +66,7 @@ export const fullStore: Scenario = {
     const keptCount = await steps.fault('fill until refused, then make room', async () => {
       assert.equal(await writer.fill(), await count());
       assert.match((await shell.attempt(`${raftctl} status`)).stdout, /STORE_NEARLY_FULL/);
-      await shell.run(`${raftctl} del --prefix fill/50`);
+      await shell.run(`${raftctl} del --prefix --literal fill/50`);
     });
     const filled = await count();
     await steps.planned(`back up ${filled} values of 500 kB to a volume`, () => shell.run(...backUp));
