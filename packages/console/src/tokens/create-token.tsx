@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { CreatedToken, TokenRule } from 'raftdb-client';
+import { whyRuleIsDoubtful } from '../../../../src/shared/rules/open-prefix.js';
 import { useSession } from '../session/session.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
@@ -11,7 +12,7 @@ import { useAction } from '../ui/use-action.js';
 interface RuleForm {
   readonly access: TokenRule['access'];
   /** All keys must be chosen explicitly: a forgotten prefix must not grant them. */
-  readonly target: 'prefix' | 'key' | 'all';
+  readonly target: 'prefix' | 'literal' | 'key' | 'all';
   readonly name: string;
 }
 
@@ -23,6 +24,7 @@ const accesses = [
 ] as const;
 const targets = [
   ['prefix', 'A prefix'],
+  ['literal', 'A literal prefix'],
   ['key', 'One key'],
   ['all', 'All keys'],
 ] as const;
@@ -39,6 +41,7 @@ export function CreateTokenDialog({
   const body = { name: name.trim(), rules: rules.map(ruleOf), ttl: ttl.trim() || undefined };
   const idempotencyKey = useIdempotencyKey(JSON.stringify(body));
   const run = async (): Promise<void> => {
+    rules.forEach(checkRule);
     setCreated(await client.request<CreatedToken>('POST', '/token', { body, idempotencyKey }));
     await onCreated();
   };
@@ -80,9 +83,6 @@ export function CreateTokenDialog({
         >
           Add rule
         </button>
-        <span class="muted">
-          Prefixes are literal: <code>app</code> also covers <code>apple</code>.
-        </span>
       </div>
     </Dialog>
   );
@@ -99,6 +99,13 @@ function ruleOf({ access, target, name }: RuleForm): TokenRule {
     return { access };
   }
   return target === 'key' ? { access, key: name } : { access, prefix: target === 'all' ? '' : name };
+}
+
+function checkRule({ access, target, name }: RuleForm): void {
+  const reason = access !== 'admin' && target === 'prefix' ? whyRuleIsDoubtful(name) : null;
+  if (reason !== null) {
+    throw new Error(`${reason}, or choose "A literal prefix".`);
+  }
 }
 
 function RuleFields({

@@ -115,6 +115,9 @@ describeWithBrowser('access to the web console', () => {
       await tab.follow('Tokens');
       await tab.button('New token').click();
       await tab.dialog.getByLabel('Name').fill('billing');
+      await tab.dialog.getByRole('textbox', { name: 'Prefix' }).fill('billing');
+      await tab.button('Create token').click();
+      await tab.sees('also covers names such as');
       await tab.dialog.getByRole('textbox', { name: 'Prefix' }).fill('billing/');
       await tab.audit('new-token');
       await tab.button('Create token').click();
