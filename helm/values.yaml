@@ -99,7 +99,7 @@ secure: auto
 
 # With `secure`, who may use which prefixes, as `- { serviceAccount: shop, write: [shop/], read: [flags/] }`. An entry
 # can have a `namespace`, `admin: true`, or an `issuer` with a `subject` or `group` in place of the service account.
-# A final `*` is dropped, so `'*'` covers all keys.
+# A prefix that ends in a letter or digit needs a final `*`: `shop*` also covers `shop-admin/`, and `'*'` all keys.
 access: []
 
 # With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/operations/jwts.md).

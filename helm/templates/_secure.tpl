@@ -128,6 +128,15 @@ own wave it would keep the sync from finishing, and so block the next one: only 
 {{- if has "" (concat (default list $entry.read) (default list $entry.write)) }}
 {{- fail (printf "access[%d] has an empty prefix: remove it, or write \"*\" for all keys" $index) }}
 {{- end }}
+{{- /* The rule of src/shared/rules/open-prefix.ts. A final * marks a prefix as literal. */}}
+{{- range concat (default list $entry.read) (default list $entry.write) }}
+{{- if and (contains "*" .) (not (hasSuffix "*" .)) }}
+{{- fail (printf "access[%d] has the prefix %q, whose * is not a wildcard: remove it, or write %q if the keys contain it" $index . (print . "*")) }}
+{{- end }}
+{{- if regexMatch `[\p{L}\p{N}\p{M}\p{So}]$` . }}
+{{- fail (printf "access[%d] has the prefix %q, which also covers names such as %q: write %q for the folder, or %q to keep all of them" $index . (print . "0") (print . "/") (print . "*")) }}
+{{- end }}
+{{- end }}
 {{- if not (or $entry.read $entry.write $entry.admin) }}
 {{- fail (printf "access[%d] allows nothing: give it read, write or admin, or remove it" $index) }}
 {{- end }}

@@ -46,7 +46,7 @@ describeWithHelm('with secure', () => {
 
   it('adds up the entries of one service account, and restarts no node for them', () => {
     const access = [
-      { serviceAccount: 'shop', read: ['$(A)'] },
+      { serviceAccount: 'shop', read: ['$(A)', 'shop*'] },
       { serviceAccount: 'shop', namespace: 'data', write: ['*'] },
     ];
     const values = { ...secure, file: { access } };
@@ -56,6 +56,7 @@ describeWithHelm('with secure', () => {
         binding: { issuer: 'kubernetes', subject: 'system:serviceaccount:data:shop' },
         rules: [
           { access: 'read', prefix: '$$(A)' },
+          { access: 'read', prefix: 'shop' },
           { access: 'write', prefix: '' },
         ],
       },
@@ -91,6 +92,10 @@ describeWithHelm('with secure', () => {
     [{ secure: false, 'access[0].serviceAccount': 'a' }, 'need secure=true'],
     [{ 'access[0].serviceAccount': 'a' }, 'allows nothing'],
     [{ 'access[0].serviceAccount': 'a', 'access[0].write': '{}' }, 'empty prefix'],
+    [{ 'access[0].serviceAccount': 'a', 'access[0].write[0]': 'tenants/1' }, 'or "tenants/1*" to keep'],
+    [{ 'access[0].serviceAccount': 'a', 'access[0].read[0]': 'магазин' }, 'also covers'],
+    [{ 'access[0].serviceAccount': 'a', 'access[0].read[0]': 'cafe\u0301' }, 'also covers'],
+    [{ 'access[0].serviceAccount': 'a', 'access[0].read[0]': 'tenants/*/config/' }, 'not a wildcard'],
     [{ 'issuers.sso.url': 'sso.example.com', 'issuers.sso.clientId': 'a' }, 'https://'],
     [{ 'access[0].admin': true }, 'either a serviceAccount'],
     [{ 'access[0].issuer': 'sso', 'access[0].group': 'a' }, 'not in issuers'],
