@@ -18,7 +18,7 @@ export const bigintJson = { parse, stringify, isDefault: true } satisfies JsonFo
 
 function parse(text: string): unknown {
   const value: unknown = JSON.parse(text);
-  const mayBeRounded = (hasSparseQuotes(text) || hasManyDigits(text)) && contains(value, isUnsafeNumber);
+  const mayBeRounded = (hasSparseQuotes(text) || hasManyDigits(text)) && hasUnsafeNumber(value);
   return mayBeRounded ? JSON.parse(text, withBigints) : value;
 }
 
@@ -46,19 +46,24 @@ function isDigit(code: number): boolean {
   return code >= 0x30 && code <= 0x39;
 }
 
-/** Whether a value or any part of it passes the test. */
-function contains(value: unknown, test: (part: unknown) => boolean): boolean {
-  if (test(value)) {
-    return true;
-  }
+/** It takes no callback and tests elements in place, because a call for each number would cost more than parsing it. */
+function hasUnsafeNumber(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) {
-    return false;
+    return isUnsafeNumber(value);
   }
   if (Array.isArray(value)) {
-    return value.some((element) => contains(element, test));
+    // oxlint-disable-next-line typescript/prefer-for-of -- an iterator doubles the time to read an array of integers
+    for (let index = 0; index < value.length; index += 1) {
+      const element: unknown = value[index];
+      if (typeof element === 'object' ? hasUnsafeNumber(element) : isUnsafeNumber(element)) {
+        return true;
+      }
+    }
+    return false;
   }
   for (const name in value) {
-    if (contains(value[name as keyof typeof value], test)) {
+    const member: unknown = value[name as keyof typeof value];
+    if (typeof member === 'object' ? hasUnsafeNumber(member) : isUnsafeNumber(member)) {
       return true;
     }
   }
@@ -82,7 +87,7 @@ function withBigints(_name: string, value: unknown, context?: { readonly source?
 
 function stringify(value: unknown): string | undefined {
   // Many applications define this method. It would turn the integers of a value that was read into strings, or round them.
-  if ('toJSON' in BigInt.prototype && contains(value, mayBecomeBigint)) {
+  if ('toJSON' in BigInt.prototype && mayHaveBigint(value)) {
     return JSON.stringify(value, withRawIntegers);
   }
   try {
@@ -93,11 +98,12 @@ function stringify(value: unknown): string | undefined {
   }
 }
 
-function mayBecomeBigint(part: unknown): boolean {
-  return (
-    typeof part === 'bigint' ||
-    (typeof part === 'object' && part !== null && 'toJSON' in part && !(part instanceof Date))
-  );
+/** It does not look behind a `toJSON` method, which may hide a cycle. */
+function mayHaveBigint(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Date) {
+    return typeof value === 'bigint';
+  }
+  return 'toJSON' in value || Object.values(value).some(mayHaveBigint);
 }
 
 /** @param form - What `toJSON` has made of the member. */
