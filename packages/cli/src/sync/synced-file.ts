@@ -54,7 +54,7 @@ export async function updateFile(file: string, content: Buffer, { mode, check }:
     await replaceFile(target, [content], {
       draft: check === undefined ? undefined : await candidateFor(target),
       prepare: async (draft) => {
-        warnings = await inheritAccess(draft, existing, mode);
+        warnings = await inheritAccess(draft, existing && { path: target, stats: existing }, mode);
         await check?.(draft);
       },
     });

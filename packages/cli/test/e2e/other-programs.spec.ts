@@ -191,11 +191,9 @@ describe('a file that cannot be replaced as it is', () => {
   const withoutChown = ['--bounding-set=-chown', '--inh-caps=-chown', '--clear-groups'];
   describeIf(mayRun('setpriv', [...withoutChown, 'true']))('for lack of permission', () => {
     it.each([
-      [0, '640', '', '600', /group 5678, so its mode is now 600/],
-      [0, '664', '', '644', /group 5678/],
-      [0, '604', '', '600', /group 5678/],
+      [0, '664', '', '644', /group 5678, so its mode becomes 644/],
       [0, '600', ' --mode 640', '640', /--mode now applies to group/],
-      [1234, '600', '', '600', /could not keep its owner 1234/],
+      [1234, '600', ' --mode 600', '600', /cannot keep its owner 1234/],
       [1234, '644', '', '644', /^Wrote.*\n$/],
     ])('with owner %i and mode %s%s gets mode %s', async (uid, before, flags, after, notes) => {
       fs.chownSync(path('file'), uid, 5678);
@@ -203,6 +201,18 @@ describe('a file that cannot be replaced as it is', () => {
       const run = await runUnder(['setpriv', ...withoutChown], `config sync kept --out file --once${flags}`);
       expect(run).toMatchObject({ code: 0, errors: expect.stringMatching(notes) });
       expect([read('file'), modeOf('file')]).toEqual(['new', after]);
+    });
+
+    it.each([
+      [0, '640', /group 5678.*pass --mode/],
+      [0, '604', /group 5678.*pass --mode/],
+      [1234, '600', /owner 1234.*pass --mode/],
+    ])('with owner %i and mode %s stays, because its readers would be locked out', async (uid, mode, reason) => {
+      fs.chownSync(path('file'), uid, 5678);
+      fs.chmodSync(path('file'), mode);
+      const run = await runUnder(['setpriv', ...withoutChown], 'config sync kept --out file --once');
+      expect(run).toMatchObject({ code: 1, errors: expect.stringMatching(reason) });
+      expect([read('file'), modeOf('file'), fs.readdirSync(folder)]).toEqual(['old', mode, ['file']]);
     });
   });
 
