@@ -11,8 +11,6 @@ export class Rejection extends CommandFailure {}
 
 /** The program of `config sync --check`. */
 export class Check {
-  /** Why the check may accept every value. */
-  readonly warning: string | undefined;
   private readonly program: string;
   private readonly args: readonly string[];
 
@@ -39,10 +37,12 @@ export class Check {
     const withPath = args.some((each) => each.includes('%s')) ? args : [...args, '%s'];
     const script = inlineScriptOf([program, ...withPath]);
     this.args = script !== undefined && expectsPathAsArgument(script) ? [...withPath, '%s'] : withPath;
-    this.warning =
-      script !== undefined && ignoresPath(script)
-        ? 'The script in --check does not use the path of the new file, so it may accept any value. Add "$1", quoted so that your own shell does not expand it.'
-        : undefined;
+    if (script !== undefined && ignoresPath(script)) {
+      throw new CommandFailure(
+        'The script in --check does not use the path of the new file, so it may accept any value. Add "$1", quoted so that your own shell does not expand it.',
+        exitCodes.wrongUse,
+      );
+    }
   }
 
   commandFor(candidate: string): string[] {

@@ -35,9 +35,6 @@ export class Installer {
     const { killAfter, check } = context.options;
     this.killAfterMs = durationMs('--kill-after', killAfter);
     this.check = check === undefined ? undefined : new Check(check);
-    if (this.check?.warning !== undefined) {
-      context.output.note(`Warning: ${this.check.warning}`);
-    }
   }
 
   /** After a failure, it can be called again with the same item. */

@@ -28,11 +28,9 @@ it.each([
   [`sh check.sh -c '$1'`, ['$1', path]],
   [`grep -c '$1'`, ['$1', path]],
 ])('passes the path to %s where it is expected', (line, end) => {
-  const check = new Check(line);
-  expect(check.commandFor(path).slice(-end.length)).toEqual(end);
-  expect(check.warning).toBeUndefined();
+  expect(new Check(line).commandFor(path).slice(-end.length)).toEqual(end);
 });
 
-it.each([`sh -c 'jq . '`, 'bash -c ./check _'])('warns that %s ignores the path', (line) => {
-  expect(new Check(line).warning).toContain('"$1"');
+it.each([`sh -c 'jq . '`, 'bash -c ./check _'])('refuses %s, which ignores the path', (line) => {
+  expect(() => new Check(line)).toThrow('"$1"');
 });
