@@ -3,7 +3,6 @@ import { InvalidArgumentError, Option } from 'commander';
 import { decodeFileText, encodingFault, fileDecoder } from '../../../src/shared/io/file-text.js';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
-import { inLine } from './output/escape.js';
 import { placeOfJsonError } from './redaction.js';
 
 /** How the input of a command is called in its errors. */
@@ -137,9 +136,7 @@ export function folderName(text: string, previous?: string): string {
     throw new InvalidArgumentError('Expected a folder, such as app/.');
   }
   if (previous !== undefined && previous !== text) {
-    process.stderr.write(
-      `Warning: only the last --prefix applies, so ${inLine(JSON.stringify(previous))} is ignored. Run the command once for each.\n`,
-    );
+    throw new InvalidArgumentError('Only one folder is possible. Run the command once for each.');
   }
   return text;
 }

@@ -92,7 +92,10 @@ export async function givenValue({ options, output }: Context<PutFlags>, argumen
     return readInput(argument.slice(1), valueLimit).catch(explainAtFile);
   }
   if (argument.includes('\ufffd')) {
-    output.note('Warning: the value contains U+FFFD, which replaces invalid UTF-8. Pass binary data with --file.');
+    throw new CommandFailure(
+      'The value contains U+FFFD, which replaces invalid UTF-8 in an argument. Pipe the value, and pass - in its place.',
+      exitCodes.wrongUse,
+    );
   }
   return argument;
 }

@@ -115,7 +115,7 @@ One folder or key:
   --prefix verifies the whole backup before the first write, and restores no schemas or tokens. It
   has the rules and limits of a folder's rollback (see raftctl rollback --help). If the backup has
   no folder config/shop/, --prefix config/shop restores exactly the key config/shop, and prunes
-  nothing.
+  nothing. If it has both, write config/shop/ or add --literal.
 
 Examples:
   raftctl restore backups/latest --dry-run

@@ -20,7 +20,7 @@ export async function restoreFolder(
   context: Context<FolderFlags>,
   { file, bytes }: { readonly file: string; readonly bytes: AsyncIterable<Uint8Array> },
 ): Promise<void> {
-  const { options, output } = context;
+  const { options } = context;
   const { prefix: name = '' } = options;
   const folder = new PastFolder(prefixToRecover(name, options), 'backup');
   const key = new PastFolder(name, 'backup', { isSingleKey: true });
@@ -30,8 +30,9 @@ export async function restoreFolder(
       : error;
   });
   if (folder.hasPermanentKeys && key.hasPermanentKeys) {
-    output.note(
-      `Warning: the backup also has the key ${JSON.stringify(name)}, which is outside the folder and is not restored. --literal restores all keys that begin with that name.`,
+    throw new CommandFailure(
+      `The backup has both the key ${JSON.stringify(name)} and a folder of that name. Write ${JSON.stringify(folder.prefix)} for the folder, or add --literal for all keys that begin with that name. Nothing was changed.`,
+      exitCodes.wrongUse,
     );
   }
   const found = !folder.hasPermanentKeys && (key.hasPermanentKeys || key.hasExpiringKeys) ? key : folder;
