@@ -1,10 +1,12 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { mayHaveBeenExpiring } from '../../../../src/shared/protocol/rollback-lifetime.js';
 import { useSession } from '../session/session.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
+import { Checkbox } from '../ui/fields.js';
 import { DiffView } from './history/diff-view.js';
-import { alreadySaved, saveKey } from './stored-key.js';
+import { alreadySaved, isExpiring, saveKey } from './stored-key.js';
 import type { KeyProps, Write } from './stored-key.js';
 
 interface ReplaceProps extends KeyProps, Closable {
@@ -12,17 +14,28 @@ interface ReplaceProps extends KeyProps, Closable {
   readonly label: string;
   /** Null: none is chosen yet. */
   readonly replacement: (Pick<Write, 'value' | 'file'> & { readonly title: string }) | null;
+  /** In a rollback, the revision that wrote the replacement. */
+  readonly revision?: number;
   readonly children: ComponentChildren;
 }
 
 /** Compares a value with the stored one, and overwrites only the revision that it shows. */
-export function ReplaceDialog({ title, label, replacement, children, ...key }: ReplaceProps): VNode {
+export function ReplaceDialog({ title, label, replacement, revision, children, ...key }: ReplaceProps): VNode {
   const { name, stored, onWritten, onClose } = key;
   const { client } = useSession();
   const [base, setBase] = useState(stored);
+  /** Null until the replacement turns out to have had a lifetime that it would lose. */
+  const [mayBePermanent, setMayBePermanent] = useState<boolean | null>(null);
   const run = async (): Promise<void> => {
     if (replacement === null) {
       return;
+    }
+    const needsCheck = revision !== undefined && mayBePermanent !== true && !isExpiring(base);
+    if (needsCheck && (await mayHaveBeenExpiring(client, name, revision))) {
+      setMayBePermanent(false);
+      throw new Error(
+        'This value may have had a lease or time to live, and would now never expire. Nothing was changed.',
+      );
     }
     const result = await saveKey(client, name, { base, value: replacement.value, file: replacement.file });
     if (result.kind === 'conflict') {
@@ -41,6 +54,11 @@ export function ReplaceDialog({ title, label, replacement, children, ...key }: R
           ? 'The key keeps its current lease or remaining time to live.'
           : 'The key is created, and will not expire.'}
       </p>
+      {mayBePermanent !== null && (
+        <Checkbox checked={mayBePermanent} onChecked={setMayBePermanent}>
+          Restore it as a permanent key
+        </Checkbox>
+      )}
       {replacement && (
         <DiffView before={{ title: base ? 'Stored now' : 'Does not exist', value: base?.value }} after={replacement} />
       )}

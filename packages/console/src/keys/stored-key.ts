@@ -135,5 +135,9 @@ async function lockHeldBy(
 }
 
 function keptLifetime(stored: StoredKey | null): Pick<PutOptions, 'keepTtl'> {
-  return (stored?.lease ?? stored?.remainingMs) === undefined ? {} : { keepTtl: true };
+  return isExpiring(stored) ? { keepTtl: true } : {};
+}
+
+export function isExpiring(stored: StoredKey | null): boolean {
+  return (stored?.lease ?? stored?.remainingMs) !== undefined;
 }

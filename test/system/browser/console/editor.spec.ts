@@ -51,6 +51,10 @@ describeWithBrowser('the editor of the web console', () => {
     await tab.follow('History');
     await tab.page.getByRole('button', { name: 'Roll back to' }).first().click();
     await tab.button('Roll back').click();
+    await tab.sees('would now never expire');
+    expect(await cluster.client.get('app/session')).toBeUndefined();
+    await tab.page.getByLabel('Restore it as a permanent key').check();
+    await tab.button('Roll back').click();
     await tab.button('Delete key').waitFor();
     expect(await cluster.client.get('app/session')).toBe('bob');
   });

@@ -160,6 +160,7 @@ function Actions({ version, isCurrent, ...key }: VersionProps & { readonly isCur
       title={`Roll back to revision ${formatCount(revision)}`}
       label="Roll back"
       replacement={{ ...sideOf(version), value }}
+      revision={revision}
       onClose={close}
     >
       <p>This writes the earlier value as a new revision.</p>
