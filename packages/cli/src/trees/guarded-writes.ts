@@ -31,7 +31,8 @@ export class GuardedWrites implements WriteTarget {
 
   /** One transaction. The keys to delete must be unchanged. */
   async commit(values: Values, deleted: readonly KeyRevision[], options: CallOptions): Promise<void> {
-    const puts = values.map(([key, value]): Operation => ({ op: 'put', key, value }));
+    // No condition notices that a key has got a TTL since the comparison.
+    const puts = values.map(([key, value]): Operation => ({ op: 'put', key, value, keepTtl: this.replaced?.has(key) }));
     const guards = values.flatMap(([key]) => this.guardsOf(key));
     const transaction = { if: [...guards, ...deleted], then: [...puts, ...deletesOf(deleted)] };
     if (!(await this.client.txn(transaction, options)).succeeded) {
