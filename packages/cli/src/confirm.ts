@@ -1,16 +1,42 @@
 import { once } from 'node:events';
+import type { Context } from './command.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
+import type { Output } from './output/output.js';
+import { isAttended } from './output/terminal.js';
 
-/** Whether to ask a question that scripts do not get. One that redirects any of the streams could not show it, or answer it. */
-export function shouldAsk({ yes, dryRun }: { readonly yes?: boolean; readonly dryRun?: boolean }): boolean {
-  // Nothing more can be read after a value that was typed for `-`.
-  const canAnswer = process.stdin.isTTY && process.stdin.readable;
-  return yes !== true && dryRun !== true && canAnswer && process.stdout.isTTY && process.stderr.isTTY;
+export interface ConfirmFlags {
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
 }
 
-/** Asks at the terminal. @throws CommandFailure unless the answer is yes. */
+export function shouldAsk({ yes, dryRun }: ConfirmFlags): boolean {
+  return yes !== true && dryRun !== true;
+}
+
+/** Collects the reasons why a write may not do what its author means, so that one question covers them all. */
+export class Doubts implements Pick<Output, 'note'> {
+  private hasAny = false;
+
+  constructor(private readonly context: Context<ConfirmFlags>) {}
+
+  /** Prints the warning at once, also in a dry run and with `--yes`. */
+  note(warning: string): void {
+    this.hasAny = true;
+    this.context.output.note(warning);
+  }
+
+  /** Call it before the first write. @throws as {@link confirm} does. */
+  async settle(): Promise<void> {
+    if (this.hasAny && shouldAsk(this.context.options)) {
+      await confirm('Nothing is written unless you accept the warnings above.');
+    }
+  }
+}
+
+/** Asks at the terminal, and refuses where nobody could see or answer the question. @throws CommandFailure unless the answer is yes. */
 export async function confirm(warning: string, signal?: AbortSignal): Promise<void> {
-  if (!process.stdin.isTTY) {
+  // Nothing more can be read after a value that was typed for `-`.
+  if (!isAttended(process.stdin) || !process.stdin.readable || !isAttended(process.stderr)) {
     throw new CommandFailure(`${warning} Add --yes to confirm.`, exitCodes.wrongUse);
   }
   const { createInterface } = await import('node:readline/promises');

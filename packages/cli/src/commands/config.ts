@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
+import type { DiffFlags } from '../config/diff.js';
 import type { ApplyFlags } from '../config/documents.js';
 import type { ExecFlags } from '../config/exec.js';
 import type { SetFlags } from '../config/set-member.js';
@@ -15,6 +16,7 @@ import type { RecoveryFlags } from '../recovery/folder-options.js';
 import type { SyncFlags } from '../sync/installer.js';
 
 const dryRunHelp = 'only show the difference; exits with 4 if a schema or the permissions refuse the write';
+const valuesHelp = 'show the old and new values also if the output is not a terminal';
 
 export function addConfigCommands(program: Command): void {
   const config = program
@@ -27,7 +29,8 @@ export function addConfigCommands(program: Command): void {
     .option('--dry-run', dryRunHelp)
     .addOption(new Option('--format <format>', 'how to read the files (default: detected)').choices(formats))
     .addOption(documentOption())
-    .option('-y, --yes', 'at a terminal, do not ask if a name without a value deletes values of an earlier file')
+    .option('--diff', valuesHelp)
+    .option('-y, --yes', 'accept the warnings about the files, such as a name without a value that deletes values')
     .addHelpText('after', applyHelp)
     .action(
       withClient<ApplyFlags>(async (context, key = '', ...files) => {
@@ -49,7 +52,8 @@ export function addConfigCommands(program: Command): void {
     .command('set <key> <path> <value>')
     .description('set one field and keep the others; the value - is standard input')
     .option('--json', 'store the value as JSON, not as a string')
-    .option('-y, --yes', 'at a terminal, do not ask if the document was deleted and its other fields are lost')
+    .option('--diff', valuesHelp)
+    .option('-y, --yes', 'accept that the fields of a deleted document are lost, or that a field gets another type')
     .option('--dry-run', dryRunHelp)
     .addHelpText('after', configSetHelp)
     .action(
@@ -61,9 +65,10 @@ export function addConfigCommands(program: Command): void {
   config
     .command('diff <key> <other-key>')
     .description('show the changes that turn the first document into the second')
+    .option('--diff', valuesHelp)
     .addHelpText('after', diffHelp)
     .action(
-      withClient(async (context, from = '', to = '') => {
+      withClient<DiffFlags>(async (context, from = '', to = '') => {
         const { diffKeys } = await import('../config/documents.js');
         await diffKeys(context, { from, to });
       }),
@@ -83,6 +88,7 @@ function addRollbackCommand(program: Command): void {
     )
     .option('--prefix', 'treat the key as a folder; `raftctl ls --deleted FOLDER` finds its deletions')
     .option('--dry-run', dryRunHelp)
+    .option('-y, --yes', 'restore a single key as a permanent one although it may have had a lease or TTL')
     .addHelpText('after', rollbackHelp);
   addFolderOptions(rollback).action(
     withClient<RollbackFlags & RecoveryFlags & { readonly prefix?: boolean }>(async (context, key = '') => {
@@ -90,7 +96,7 @@ function addRollbackCommand(program: Command): void {
         const { rollBackFolder } = await import('../recovery/rollback-folder.js');
         await rollBackFolder(context, key);
       } else {
-        refuseFolderFlags(context.options);
+        refuseFolderFlags({ ...context.options, diff: undefined });
         const { rollBack } = await import('../config/versions.js');
         await rollBack(context, key);
       }

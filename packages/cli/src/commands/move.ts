@@ -21,9 +21,11 @@ export function addMoveCommands(program: Command): void {
     )
     .addOption(documentOption())
     .option('--exclude <pattern>', 'skip these files of a directory, as .gitignore would; repeatable', collect)
+    .option('--include-ignored', 'also import the files of a directory that Git ignores, and .env files')
+    .option('-y, --yes', 'accept the warnings about a configuration file')
     .option('--diff', 'with --prefix: also show the old and new values')
     .option('--json', 'store files and etcd or Consul values that are valid JSON as JSON, not as strings')
-    .option('--partial', 'accept an etcd export that was cut short by --limit, or would empty stored values')
+    .option('--partial', 'accept an etcd export that lacks keys or all values, and skip keys that cannot be stored')
     .option(
       '--dry-run',
       'validate, also against the schemas, without writing; with --prefix, show the difference to the store',

@@ -11,22 +11,24 @@ import { compactJson } from '../../../client/src/exact-json.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
+import { Doubts } from '../confirm.js';
+import type { ConfirmFlags } from '../confirm.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { schemaSetHelp } from '../help/config.js';
 import { checkedJson, decodeText, isYaml, nameOf, readInput } from '../input.js';
 import { inLine } from '../output/escape.js';
 import { counted, shortened } from '../output/output.js';
-import type { Output } from '../output/output.js';
 import { tableOf } from '../output/table.js';
 
-interface ScopeFlags {
+interface ScopeFlags extends ConfirmFlags {
   readonly prefix?: boolean;
 }
 
 interface SetFlags extends ScopeFlags {
   readonly nested?: boolean;
-  readonly dryRun?: boolean;
 }
+
+const revealsWarning = 'Warning: this shows the values that the present schema conceals, including earlier versions.';
 
 export function addSchemaCommands(program: Command): void {
   const schema = program
@@ -38,6 +40,7 @@ export function addSchemaCommands(program: Command): void {
     .description('attach a schema in JSON or YAML, and list the values that violate it; - is standard input')
     .option('--nested', 'with --prefix: the schema describes the tree of keys, not each value')
     .option('--dry-run', 'only check the present values; exits with 4 if any violates the schema')
+    .option('-y, --yes', 'accept the warnings, such as that values are no longer concealed')
     .addHelpText('after', schemaSetHelp)
     .action(withClient<SetFlags>(setSchema));
   scoped('get <key>').description('print a schema').action(withClient<ScopeFlags>(getSchema));
@@ -49,6 +52,7 @@ export function addSchemaCommands(program: Command): void {
   scoped('del <key>')
     .aliases(['delete', 'rm'])
     .description('delete a schema; the values stay')
+    .option('-y, --yes', 'accept that the values are no longer concealed')
     .action(withClient<ScopeFlags>(deleteSchema));
 }
 
@@ -57,11 +61,8 @@ async function setSchema(context: Context<SetFlags>, key = '', file = ''): Promi
   if (options.nested === true && options.prefix !== true) {
     throw new CommandFailure('--nested needs --prefix.', exitCodes.wrongUse);
   }
-  if (options.prefix !== true && key.endsWith('/')) {
-    output.note(`Warning: without --prefix, the schema does not cover the keys under ${JSON.stringify(key)}.`);
-  }
   const scope = scopeOf(key, options);
-  const report = await putAndCheck(context, scope, await readSchema(file, output));
+  const report = await putAndCheck(context, scope, await reviewedSchema(context, scope, file));
   const { checked, violations, warnings } = report;
   for (const warning of warnings) {
     output.note(`Warning: ${inLine(warning)}`);
@@ -74,12 +75,25 @@ async function setSchema(context: Context<SetFlags>, key = '', file = ''): Promi
   }
 }
 
-async function readSchema(file: string, output: Output): Promise<JsonSchema> {
+async function reviewedSchema(context: Context<SetFlags>, scope: SchemaScope, file: string): Promise<JsonSchema> {
+  const doubts = new Doubts(context);
+  if ('key' in scope && scope.key.endsWith('/')) {
+    doubts.note(`Warning: without --prefix, the schema does not cover the keys under ${JSON.stringify(scope.key)}.`);
+  }
+  const schema = await readSchema(file, doubts);
+  if (!isConcealed(schema) && isConcealed((await findSchema(context.client, scope))?.schema)) {
+    doubts.note(revealsWarning);
+  }
+  await doubts.settle();
+  return schema;
+}
+
+async function readSchema(file: string, doubts: Doubts): Promise<JsonSchema> {
   const name = nameOf(file);
   const text = decodeText(await readInput(file, { mebibytesMax: 1, remedy: 'Split the schema by prefix.' }), name);
   if (isYaml(file, text)) {
     const { yamlToJson } = await import('../documents/yaml-to-json.js');
-    return JSON.parse(yamlToJson({ name, text }, output)) as JsonSchema;
+    return JSON.parse(yamlToJson({ name, text }, doubts)) as JsonSchema;
   }
   checkedJson(text, name);
   return JSON.parse(text) as JsonSchema;
@@ -129,14 +143,16 @@ async function listSchemas({ client, output }: Context<unknown>): Promise<void> 
   await output.result(schemas, () => tableOf(['KEY', 'SCOPE', 'SCHEMA'], schemas.map(rowOf)));
 }
 
-async function deleteSchema({ client, options, output }: Context<ScopeFlags>, key = ''): Promise<void> {
+async function deleteSchema(context: Context<ScopeFlags>, key = ''): Promise<void> {
+  const { client, options, output } = context;
   const scope = scopeOf(key, options);
-  const found = await findSchema(client, scope);
+  const doubts = new Doubts(context);
+  if (isConcealed((await findSchema(client, scope))?.schema)) {
+    doubts.note(revealsWarning);
+  }
+  await doubts.settle();
   if (!(await client.deleteSchema(scope))) {
     throw noSchema(scope);
-  }
-  if (isConcealed(found?.schema)) {
-    output.note('Warning: the values that this schema concealed are now shown, including earlier versions.');
   }
   await output.result({ deleted: 1 }, () => `Deleted the schema of ${describe(scope)}`);
 }

@@ -5,6 +5,7 @@ import { jsonOf, treeOf } from '../documents/json-tree.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
+import { isAttended } from '../output/terminal.js';
 import { pathText } from './paths.js';
 import type { Path } from './paths.js';
 
@@ -22,6 +23,10 @@ export interface Versions {
   readonly value: unknown;
 }
 
+export interface DiffFlags {
+  readonly diff?: boolean;
+}
+
 type Side = JsonTree | Uint8Array | undefined;
 
 const signs = { added: '+', changed: '~', deleted: '-' } as const;
@@ -37,6 +42,11 @@ export function diff({ previous, value }: Versions, { concealed }: { readonly co
     : undefined;
   const changes = compare(before ?? absent, after ?? absent, []);
   return concealed ? changes.map(({ type, path }) => ({ type, path })) : changes;
+}
+
+/** Any value may be a secret, and what does not go to a person goes to a log. */
+export function showsValues(flags: DiffFlags): boolean {
+  return flags.diff === true || isAttended(process.stdout);
 }
 
 export function changeLine({ type, path, previous, value }: Change): string {

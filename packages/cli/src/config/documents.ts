@@ -4,7 +4,7 @@ import { isBytes } from '../../../client/src/values/bytes.js';
 import type { Item, RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { found } from '../commands/keys.js';
-import { confirm, shouldAsk } from '../confirm.js';
+import { Doubts } from '../confirm.js';
 import type { DocumentFlags } from '../documents/formats.js';
 import { jsonOf, treeOf } from '../documents/json-tree.js';
 import type { JsonTree } from '../documents/json-tree.js';
@@ -14,8 +14,8 @@ import type { ParsedFile } from '../documents/read-document.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted } from '../output/output.js';
 import { textOf } from '../output/values.js';
-import { changeJson, changeLine, diff } from './diff.js';
-import type { Versions } from './diff.js';
+import { changeJson, changeLine, diff, showsValues } from './diff.js';
+import type { DiffFlags, Versions } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
@@ -25,9 +25,7 @@ import { parsePath, pathText, valueAt } from './paths.js';
 /** A longer document is stored without whitespace, so that indentation does not push it over the default limit of a value. */
 const indentedBytesMax = 256 * 1024;
 
-export interface ApplyFlags extends EditFlags, DocumentFlags {
-  readonly yes?: boolean;
-}
+export type ApplyFlags = EditFlags & DocumentFlags;
 
 export interface Member {
   readonly key: string;
@@ -36,19 +34,23 @@ export interface Member {
 
 /** `raftctl config apply`. */
 export async function applyFiles(context: Context<ApplyFlags>, key: string, paths: readonly string[]): Promise<void> {
-  const { options, output } = context;
+  const { options } = context;
+  const doubts = new Doubts(context);
   const files: ParsedFile[] = [];
   for (const path of paths) {
-    files.push(await readConfigFile(path, { ...options, isOverride: files.length > 0 }, output));
+    files.push(await readConfigFile(path, { ...options, isOverride: files.length > 0 }, doubts));
   }
-  const { json, lostValues } = mergeFiles(files, options);
-  const document = storedForm(treeOf(json));
+  const document = storedForm(treeOf(mergeFiles(files, options)));
   const review = async (versions: Versions): Promise<void> => {
     if (versions.previous === undefined) {
-      await warnOfLostMembers(context, { key, value: document, isLoss: ({ type }) => type === 'deleted' });
+      await warnOfLostMembers(
+        context,
+        { key, value: document, isLoss: ({ type }) => type === 'deleted' },
+        context.output,
+      );
     }
-    if (lostValues > 0 && shouldAsk(options) && diff(versions, { concealed: true }).length > 0) {
-      await confirm(`This leaves out ${counted(lostValues, 'value')}.`);
+    if (diff(versions, { concealed: true }).length > 0) {
+      await doubts.settle();
     }
   };
   await editKey(context, { key, valueFrom: () => document, onConflict: 'fail', review });
@@ -71,12 +73,12 @@ export async function getMember({ client, output }: Context<unknown>, { key, pat
 
 /** `raftctl config diff`. */
 export async function diffKeys(
-  { client, output }: Context<unknown>,
+  { client, options, output }: Context<DiffFlags>,
   { from, to }: { readonly from: string; readonly to: string },
 ): Promise<void> {
   const [before, after] = await Promise.all([existingItem(client, from), existingItem(client, to)]);
   const schemas = await KeySchemas.load(client);
-  const concealed = schemas.conceals(from) || schemas.conceals(to);
+  const concealed = !showsValues(options) || schemas.conceals(from) || schemas.conceals(to);
   const changes = diff({ previous: before.value, value: after.value }, { concealed });
   const summary = `${counted(changes.length, 'change')} from ${JSON.stringify(from)} to ${JSON.stringify(to)}`;
   await output.result({ from, to, concealed, changes: changes.map(changeJson) }, () =>

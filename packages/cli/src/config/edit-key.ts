@@ -1,16 +1,15 @@
 import type { Item } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
+import type { ConfirmFlags } from '../confirm.js';
 import { DryRun } from '../dry-run.js';
 import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
 import { lifetimeOf } from '../import-export/expiring-keys.js';
 import { counted } from '../output/output.js';
-import { changeJson, changeLine, diff, isIdentical } from './diff.js';
-import type { Change, Versions } from './diff.js';
+import { changeJson, changeLine, diff, isIdentical, showsValues } from './diff.js';
+import type { Change, DiffFlags, Versions } from './diff.js';
 import { KeySchemas } from './key-schemas.js';
 
-export interface EditFlags {
-  readonly dryRun?: boolean;
-}
+export type EditFlags = ConfirmFlags & DiffFlags;
 
 interface Edit {
   readonly key: string;
@@ -20,7 +19,7 @@ interface Edit {
   /** Whether there is nothing to write. Default: if the diff is empty. */
   readonly isSame?: (versions: Versions) => boolean;
   /** Runs once the key has been read, also in a dry run. It may take any time, and throws to prevent the write. */
-  readonly review?: (versions: Versions) => Promise<void>;
+  readonly review?: (versions: Versions, item: Item | undefined) => Promise<void>;
 }
 
 interface Outcome {
@@ -37,7 +36,7 @@ export async function editKey(context: Context<EditFlags>, edit: Edit): Promise<
   const dryRun = options.dryRun === true;
   const item = await client.getItem(key, { level: 'consistent' });
   const schemas = await KeySchemas.load(client);
-  const concealed = schemas.conceals(key);
+  const concealed = !showsValues(options) || schemas.conceals(key);
   const outcome = await carryOut(context, edit, { item, concealed });
   const name = JSON.stringify(key);
   if (!schemas.hasOwn(key)) {
@@ -60,7 +59,7 @@ async function carryOut(
 ): Promise<Outcome> {
   const { client, options } = context;
   const { key, valueFrom, onConflict, isSame, review } = edit;
-  await review?.({ previous: item?.value, value: await valueFrom(item?.value) });
+  await review?.({ previous: item?.value, value: await valueFrom(item?.value) }, item);
   let planned: Omit<Outcome, 'revision'> = { changed: false, changes: [] };
   const plan = async (previous: unknown): Promise<unknown> => {
     const versions = { previous, value: await valueFrom(previous) };

@@ -2,6 +2,7 @@ import { keyRollbackCommand } from '../../../../src/shared/protocol/rollback.js'
 import type { Context } from '../command.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
+import type { Output } from '../output/output.js';
 import { newestChange } from '../recovery/newest-change.js';
 import { connectionFlags } from '../recovery/undo.js';
 import { diff } from './diff.js';
@@ -20,14 +21,16 @@ interface Creation {
 /**
  * Warns of what a new document lacks of a deleted one, which running applications still use. It prints no values, because the
  * schema that concealed them may have been deleted with the key.
- *
- * @returns Whether it has warned.
  */
-export async function warnOfLostMembers(context: Context<unknown>, { key, value, isLoss }: Creation): Promise<boolean> {
-  const { client, output } = context;
+export async function warnOfLostMembers(
+  context: Context<unknown>,
+  { key, value, isLoss }: Creation,
+  output: Pick<Output, 'note'>,
+): Promise<void> {
+  const { client } = context;
   const deletion = await newestChange(client, key);
   if (deletion?.type !== 'delete') {
-    return false;
+    return;
   }
   const event = `${JSON.stringify(key)} ${deletion.reason === 'expired' ? 'expired' : 'was deleted'} at revision ${deletion.revision}`;
   const last = await newestChange(client, key, { before: deletion.revision });
@@ -35,13 +38,13 @@ export async function warnOfLostMembers(context: Context<unknown>, { key, value,
     output.note(
       `Warning: ${event}. Its former members are not kept, and the history no longer has them for a rollback.`,
     );
-    return true;
+    return;
   }
   const lost = diff({ previous: last.value, value }, { concealed: true }).filter(
     (change) => change.path.length > 0 && isLoss(change),
   );
   if (lost.length === 0) {
-    return false;
+    return;
   }
   output.note(
     [
@@ -51,5 +54,4 @@ export async function warnOfLostMembers(context: Context<unknown>, { key, value,
       `To restore that version: ${keyRollbackCommand(key, last.revision, connectionFlags(context))}`,
     ].join('\n'),
   );
-  return true;
 }

@@ -4,13 +4,12 @@ import { compactJson } from '../../../client/src/exact-json.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { givenValue, suggestJson } from '../commands/put.js';
-import { confirm, shouldAsk } from '../confirm.js';
+import { Doubts } from '../confirm.js';
 import { jsonOf, treeOf } from '../documents/json-tree.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, decodeText } from '../input.js';
 import { inLine } from '../output/escape.js';
-import type { Output } from '../output/output.js';
 import type { Change, Versions } from './diff.js';
 import { documentOf, storedForm } from './documents.js';
 import type { Member } from './documents.js';
@@ -22,7 +21,6 @@ import type { Path } from './paths.js';
 
 export interface SetFlags extends EditFlags {
   readonly json?: boolean;
-  readonly yes?: boolean;
 }
 
 interface Target {
@@ -56,10 +54,15 @@ export async function setMember(
   };
   const review = async ({ previous, value: created }: Versions): Promise<void> => {
     const isLoss = (change: Change): boolean => isLossOutside(target.path, change);
-    const hasLosses = previous === undefined && (await warnOfLostMembers(context, { key, value: created, isLoss }));
-    if (hasLosses && shouldAsk(context.options)) {
-      await confirm(`The document will contain only ${inLine(pathText(target.path))}.`);
+    const doubts = new Doubts(context);
+    if (previous === undefined) {
+      await warnOfLostMembers(context, { key, value: created, isLoss }, doubts);
     }
+    warnOfIndexAsName(doubts, target);
+    if (isString && !/^(?:"|null)/.test(jsonOf(valueAt(target.document, target.path) ?? 'null'))) {
+      doubts.note(`Warning: this makes ${inLine(pathText(target.path))} a string. For another type, add --json.`);
+    }
+    await doubts.settle();
   };
   await editKey(context, { key, valueFrom, onConflict: 'retry', review }).catch((error: unknown) => {
     if (isString && isViolationAt(target.path, error)) {
@@ -67,10 +70,6 @@ export async function setMember(
     }
     throw error;
   });
-  warnOfIndexAsName(context.output, target);
-  if (isString && !/^(?:"|null)/.test(jsonOf(valueAt(target.document, target.path) ?? 'null'))) {
-    context.output.note(`Warning: this makes ${pathText(target.path)} a string. For another type, add --json.`);
-  }
 }
 
 /** Whether a change removes or replaces something other than the member at `target`. */
@@ -82,12 +81,12 @@ function isViolationAt(path: Path, error: unknown): boolean {
   return hasCode(error, 'SCHEMA_VIOLATION') && (error.details.violation as SchemaViolation).path === pointerOf(path);
 }
 
-function warnOfIndexAsName(output: Output, { document, path }: Target): void {
+function warnOfIndexAsName(doubts: Doubts, { document, path }: Target): void {
   for (const [depth, name] of path.entries()) {
     const parentPath = path.slice(0, depth);
     const parent = valueAt(document, parentPath) ?? 'null';
     if ((name === '-' && parent instanceof Map) || (name === '0' && parent === 'null')) {
-      output.note(
+      doubts.note(
         `Warning: ${inLine(pathText(parentPath))} is an object, so "${name}" is the name of a member. For an array, set it to [] with --json, and append with the index -.`,
       );
     }

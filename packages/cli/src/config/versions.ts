@@ -1,12 +1,16 @@
 import type { PastChange } from '../../../../src/shared/protocol/answers.js';
+import { mayHaveBeenExpiring } from '../../../../src/shared/protocol/rollback-lifetime.js';
+import type { Item } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
+import { Doubts } from '../confirm.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { lifetimeOf } from '../import-export/expiring-keys.js';
 import { inLine } from '../output/escape.js';
 import { jsonArray, writeAll } from '../output/listing.js';
 import { write } from '../output/output.js';
 import { newestChange } from '../recovery/newest-change.js';
 import { changeJson, changeLine, diff, isIdentical } from './diff.js';
-import type { Change } from './diff.js';
+import type { Change, Versions } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
@@ -22,7 +26,18 @@ interface Step extends Omit<PastChange, 'value'> {
 
 /** `raftctl rollback`. */
 export async function rollBack(context: Context<RollbackFlags>, key: string): Promise<void> {
-  await editKey(context, { key, valueFrom: () => pastValue(context, key), onConflict: 'fail', isSame: isIdentical });
+  const past = await pastVersion(context, key);
+  const review = async (versions: Versions, item: Item | undefined): Promise<void> => {
+    const doubts = new Doubts(context);
+    const keepsLifetime = item !== undefined && lifetimeOf(item) === 'expiring';
+    if (!keepsLifetime && !isIdentical(versions) && (await mayHaveBeenExpiring(context.client, key, past.revision))) {
+      doubts.note(
+        `Warning: ${JSON.stringify(key)} may have had a TTL or lease at revision ${past.revision}, and this value would never expire. For a new TTL, use \`raftctl put --ttl\`.`,
+      );
+    }
+    await doubts.settle();
+  };
+  await editKey(context, { key, valueFrom: () => past.value, onConflict: 'fail', isSame: isIdentical, review });
 }
 
 /** `raftctl history --diff`. */
@@ -49,7 +64,7 @@ export async function printChanges({ client, output }: Context<unknown>, key: st
 }
 
 /** Uses the history, because a read at a past revision does not see lasting versions. */
-async function pastValue({ client, options: { to }, output }: Context<RollbackFlags>, key: string): Promise<unknown> {
+async function pastVersion({ client, options: { to } }: Context<RollbackFlags>, key: string): Promise<PastChange> {
   const name = JSON.stringify(key);
   const remedy = '`raftctl history KEY --diff` lists its revisions.';
   const latest = await newestChange(client, key);
@@ -66,10 +81,7 @@ async function pastValue({ client, options: { to }, output }: Context<RollbackFl
       exitCodes.refused,
     );
   }
-  if (latest?.reason === 'expired' || latest?.reason === 'revoked') {
-    output.note(`Warning: ${name} had a TTL or lease. A rollback restores it as a permanent key.`);
-  }
-  return past.value;
+  return past;
 }
 
 function stepOf(

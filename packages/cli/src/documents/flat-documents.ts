@@ -41,8 +41,8 @@ export function propertiesDocuments(source: SourceText): SourceDocument[] {
       if (escapes?.includes('\\u') === true) {
         throw source.failure(offset, '\\u needs four hexadecimal digits. Write a backslash as \\\\.');
       }
-      if (/^(["']).*\1$/.test(line.value)) {
-        source.warn(offset, 'in a .properties file, the quotes are part of the value.');
+      if (/^(["']).*\1$/.test(source.text.slice(line.range[2], line.range[3]))) {
+        source.warn(offset, 'in a .properties file, the quotes are part of the value. Remove or escape them.');
       }
       groups.at(-1)?.push({ offset, name: line.key, value: line.value });
     } else if (line instanceof Comment && /^[#!]---\s*$/.test(line.comment)) {
@@ -65,10 +65,11 @@ function documentsOf(source: SourceText, assignments: readonly Assignment[]): So
     const members = new Map<string, string>();
     for (const { offset, name, value } of assignments) {
       source.checkString(offset, `${name}=${value}`);
-      if (members.has(name)) {
+      const json = JSON.stringify(value);
+      if ((members.get(name) ?? json) !== json) {
         source.warn(offset, `the key ${JSON.stringify(name)} appears twice. The last value is used.`);
       }
-      members.set(name, JSON.stringify(value));
+      members.set(name, json);
     }
     return jsonOf(members);
   };

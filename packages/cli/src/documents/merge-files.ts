@@ -9,24 +9,17 @@ import type { JsonTree } from './json-tree.js';
 import type { ParsedFile } from './read-document.js';
 import type { BlankMember, SourceText } from './source-text.js';
 
-export interface Merged {
-  /** The text of a JSON object. */
-  readonly json: string;
-  /** How many values were deleted by names without a value. Each such name has had a warning. */
-  readonly lostValues: number;
-}
-
 interface Layer {
   readonly source: SourceText;
   readonly json: string;
   readonly blanks: readonly BlankMember[];
 }
 
-/** Merges the chosen documents of the files in order. @throws CommandFailure */
+/** Merges the chosen documents of the files in order, to the text of a JSON object. @throws CommandFailure */
 export function mergeFiles(
   files: readonly ParsedFile[],
   { document: numbers }: Pick<DocumentFlags, 'document'>,
-): Merged {
+): string {
   // Beside a file with several documents, the others are read whole.
   const hasChoice = files.some(({ documents }) => documents.length > 1);
   const [base, ...overrides] = files
@@ -34,7 +27,7 @@ export function mergeFiles(
     .flatMap((file) => chosenLayers(file, hasChoice && file.documents.length === 1 ? undefined : numbers));
   const json = base?.json ?? '{}';
   // A single file may be too large to hold as a tree.
-  return overrides.length === 0 ? { json, lostValues: 0 } : withOverrides(treeOf(json), overrides);
+  return overrides.length === 0 ? json : withOverrides(treeOf(json), overrides);
 }
 
 function chosenLayers({ source, documents }: ParsedFile, numbers: readonly number[] | undefined): Layer[] {
@@ -63,14 +56,13 @@ function chosenLayers({ source, documents }: ParsedFile, numbers: readonly numbe
   });
 }
 
-function withOverrides(base: JsonTree, overrides: readonly Layer[]): Merged {
+function withOverrides(base: JsonTree, overrides: readonly Layer[]): string {
   let result = base;
   const deletions = overrides.flatMap(({ source, json, blanks }) => {
     const before = result;
     result = merged(before, treeOf(json));
     return blanks.map((blank) => ({ ...blank, source, deleted: blank.path.reduce(memberOf, before) }));
   });
-  let lostValues = 0;
   for (const { source, offset, path, deleted } of deletions) {
     const count = countLost({ deleted, final: path.reduce(memberOf, result) });
     if (count > 0) {
@@ -79,9 +71,8 @@ function withOverrides(base: JsonTree, overrides: readonly Layer[]): Merged {
         `${inLine(pathText(path))} has no value, which deletes ${counted(count, 'earlier value')}. ${deleted instanceof Map ? 'Write {}' : 'Remove the line'} to override nothing, or write null to delete.`,
       );
     }
-    lostValues += count;
   }
-  return { json: jsonOf(result), lostValues };
+  return jsonOf(result);
 }
 
 /** A merge does not descend into arrays. */

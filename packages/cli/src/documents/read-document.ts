@@ -30,7 +30,11 @@ const parsers: Readonly<Record<Format, (source: SourceText) => SourceDocument[]>
 };
 
 /** Reads a configuration file for `config apply` or `import`; `-` is standard input. @throws CommandFailure */
-export async function readConfigFile(path: string, flags: ReadOptions, output: Output): Promise<ParsedFile> {
+export async function readConfigFile(
+  path: string,
+  flags: ReadOptions,
+  output: Pick<Output, 'note'>,
+): Promise<ParsedFile> {
   if (isDirectory(path)) {
     throw new CommandFailure(`${path} is a directory. Name its files, or use \`raftctl import\`.`, exitCodes.wrongUse);
   }

@@ -6,8 +6,7 @@ The guide docs/guides/configuration.md shows these commands with an application.
 Writes:
   config apply, config set and rollback KEY each make a single write, and do not overwrite a
   concurrent change. If another client changes the key meanwhile, config set tries again, and the
-  others exit with 4. A key keeps its TTL or lease. A deleted or expired key comes back as a
-  permanent one.
+  others exit with 4. A key keeps its TTL or lease. A key that they create is permanent.
 
   config apply and config set write nothing if the result differs from the stored document only in
   whitespace, escapes or the order of fields. Numbers keep all their digits, and 1.0 differs
@@ -24,8 +23,8 @@ Output:
   revision and changes. Each change has a type (added, changed or deleted), a JSON Pointer as path,
   and previous and value where they exist.
 
-  Every diff shows only paths if the key's schema conceals its value
-  (docs/guides/secrets.md).`;
+  Diffs show values only at a terminal or with --diff, and never if the key's schema conceals them
+  (docs/guides/secrets.md). Otherwise they show only paths, and concealed is true.`;
 
 const sharedRules = 'For concurrent changes, --dry-run and the output, see raftctl config --help.';
 
@@ -40,8 +39,8 @@ Merging:
   one is refused, because the program that generates it may have failed.
 
   In a YAML override, a name without a value means null, so when you comment out a section, comment
-  out its name too. raftctl warns if such a name deletes values, and asks at a terminal unless you
-  pass --yes.
+  out its name too. If such a name deletes values, config apply needs --yes or an answer at a
+  terminal.
 
 ${sharedRules}
 
@@ -68,7 +67,11 @@ export const configSetHelp = `${paths} The index - appends to an array.
 Missing keys:
   config set creates a missing key and missing parents. On a deleted or expired key, it therefore
   starts from an empty document. To keep the other fields, roll back first. While the deletion is
-  in the history, raftctl warns of this, and asks at a terminal unless you pass --yes.
+  in the history, config set needs --yes or an answer at a terminal.
+
+Types:
+  It also needs that to replace a number, boolean, array or object with a string, which usually
+  means that --json is missing, and to use 0 or - as the name of a field in place of an index.
 
 ${sharedRules}
 
@@ -77,8 +80,9 @@ Examples:
   raftctl config set config/shop db.hosts.- db-03`;
 
 export const diffHelp = `
-Exit code:
-  config diff exits with 0 even if the documents differ.
+Output:
+  config diff shows values only at a terminal or with --diff. It exits with 0 even if the documents
+  differ.
 
 Example:
   raftctl config diff config/shop config/staging`;
@@ -88,6 +92,12 @@ One key:
   rollback writes the value of that revision again, if the current schema accepts it. It never
   deletes the key. Only a key with a schema of its own, even {}, keeps lasting versions to roll
   back to (docs/reference/api.md#lasting-versions).
+
+  A key that has a TTL or lease keeps it. If the value had one and the key has none now, the
+  rollback needs --yes or an answer at a terminal, because the value would never expire. So does
+  the value of a since deleted key if raftctl cannot tell: because the revision has left the shared
+  history, or the token may not list the key as a prefix.
+
   ${sharedRules}
 
 A folder:

@@ -8,8 +8,9 @@ Importing an export:
   not atomic: if it is interrupted, run it again.
 
   etcd and Consul values are stored byte for byte, as by put --file. The flags field of a Consul
-  entry is ignored. The import skips and lists keys that have a lease, keys whose names are not
-  UTF-8, Consul's entries for folders, and keys or values that exceed raftdb's limits.
+  entry is ignored. The import skips and lists keys that have a lease, and Consul's entries for
+  folders. It also skips keys whose names are not UTF-8, and keys or values that exceed raftdb's
+  limits, but then exits with 6 unless you pass --partial. A dry run exits with 4.
 
   --dry-run validates the file against the default --value-bytes-max and the cluster's schemas.
   Without write permission, or if no node responds within --timeout, it warns that the schemas were
@@ -30,8 +31,12 @@ Importing a tree:
 
 A tree from a directory:
   Each file becomes one key, byte for byte. .git, .hg, .svn, .DS_Store and Kubernetes' ..data are
-  ignored. Links must resolve within the directory. Files that Git ignores are imported too, with a
-  warning. The keys of files that --exclude leaves out are neither written nor pruned.
+  ignored. Links must resolve within the directory. The keys of files that --exclude leaves out are
+  neither written nor pruned.
+
+  A directory with files that Git ignores is refused, unless you leave them out with --exclude or
+  pass --include-ignored. Without Git or a repository, that applies to .env and .env.*, except
+  .env.example, .env.sample and .env.template.
 
 A tree from a file:
   A configuration file (see "File formats" in raftctl's README) is split into one key per value, so
@@ -42,6 +47,9 @@ A tree from a file:
   object with such a name as one value. In two cases it splits the object anyway, and prints a
   warning: if the object is the file's top level, or if it is already stored as a folder and you do
   not pass --prune.
+
+  If stored keys below a value of the file would override it in applications, the import needs
+  --prune, --yes or an answer at a terminal.
 
   The output of raftctl export needs --format export. Each exported key then becomes one key, even
   if its value is an object.

@@ -1,51 +1,64 @@
-import type { CopyRequest, RaftdbClient } from '../../../client/src/index.js';
+import { destinationOf } from '../../../client/src/copying/copy-request.js';
+import type { CopyRequest, Item, RaftdbClient } from '../../../client/src/index.js';
 import { isWrongSite } from '../../../client/src/requests/verdict.js';
 import { KeySchemas } from '../config/key-schemas.js';
+import type { Doubts } from '../confirm.js';
 import { counted } from '../output/output.js';
-import type { Output } from '../output/output.js';
 import { lifetimeOf } from './expiring-keys.js';
 
-const expires =
-  'a permanent key was replaced, and now expires with the TTL or lease of its source. `raftctl put` makes a key permanent.';
+const expires = 'a permanent key is replaced, and then expires with the TTL or lease of its source.';
 const reveals =
-  'the source is concealed and the destination is not, so diffs will show its values. Attach a schema with writeOnly by `raftctl schema set`.';
+  'the source is concealed and the destination is not, so diffs will show its values. First attach a schema with writeOnly by `raftctl schema set`.';
 
-/** The side effects of a `cp` or `mv`. Each kind is reported once, however many keys it affects. */
-export class CopyWarnings {
-  private readonly affected = new Map<string, { readonly first: string; readonly count: number }>();
+const read = { level: 'consistent' } as const;
+const scanPageKeys = 5000;
 
-  private constructor(private readonly schemas: KeySchemas) {}
-
-  /** A copy prints no value, so it need not fail where a proxy refuses the list of schemas. */
-  static async load(client: RaftdbClient): Promise<CopyWarnings> {
-    return new CopyWarnings(
-      await KeySchemas.load(client).catch((error: unknown) => {
-        if (!isWrongSite(error)) {
-          throw error;
-        }
-        return new KeySchemas([]);
-      }),
-    );
-  }
-
-  readonly onCopied: CopyRequest['onCopied'] = ({ source, key, replaced }) => {
-    if (replaced !== undefined && lifetimeOf(replaced) === 'permanent' && lifetimeOf(source) === 'expiring') {
-      this.add({ warning: expires, key });
-    }
-    if (this.schemas.conceals(source.key) && !this.schemas.conceals(key)) {
-      this.add({ warning: reveals, key });
-    }
+/** Finds the side effects of a `cp` or `mv` before it writes. Each kind is reported once, however many keys it affects. */
+export async function warnOfSideEffects(client: RaftdbClient, request: CopyRequest, doubts: Doubts): Promise<void> {
+  const schemas = await schemasOf(client);
+  const affected = new Map<string, { readonly first: string; readonly count: number }>();
+  const add = ({ warning, key }: { readonly warning: string; readonly key: string }): void => {
+    const { first = key, count = 0 } = affected.get(warning) ?? {};
+    affected.set(warning, { first, count: count + 1 });
   };
-
-  print(output: Output): void {
-    for (const [warning, { first, count }] of this.affected) {
-      const others = count > 1 ? ` and ${counted(count - 1, 'other key')}` : '';
-      output.note(`Warning: ${JSON.stringify(first)}${others}: ${warning}`);
+  for await (const source of sourcesOf(client, request)) {
+    const key = destinationOf(source, request);
+    const mayExpire = request.overwrite === true && lifetimeOf(source) === 'expiring';
+    const replaced = mayExpire ? await client.getItem(key, read) : undefined;
+    if (replaced !== undefined && lifetimeOf(replaced) === 'permanent') {
+      add({ warning: expires, key });
+    }
+    if (schemas.conceals(source.key) && !schemas.conceals(key)) {
+      add({ warning: reveals, key });
     }
   }
-
-  private add({ warning, key }: { readonly warning: string; readonly key: string }): void {
-    const { first = key, count = 0 } = this.affected.get(warning) ?? {};
-    this.affected.set(warning, { first, count: count + 1 });
+  for (const [warning, { first, count }] of affected) {
+    const others = count > 1 ? ` and ${counted(count - 1, 'other key')}` : '';
+    doubts.note(`Warning: ${JSON.stringify(first)}${others}: ${warning}`);
   }
+}
+
+/** A copy prints no value, so it need not fail where a proxy refuses the list of schemas. */
+function schemasOf(client: RaftdbClient): Promise<KeySchemas> {
+  return KeySchemas.load(client).catch((error: unknown) => {
+    if (!isWrongSite(error)) {
+      throw error;
+    }
+    return new KeySchemas([]);
+  });
+}
+
+/** Reads the current state, because a listing at a revision shows neither leases nor TTLs. */
+async function* sourcesOf(client: RaftdbClient, { from, prefix }: CopyRequest): AsyncGenerator<Item, void> {
+  if (prefix !== true) {
+    const item = await client.getItem(from, read);
+    yield* item === undefined ? [] : [item];
+    return;
+  }
+  let after: string | undefined;
+  do {
+    const page = await client.page(from, { ...read, after, keysOnly: true, pageSize: scanPageKeys });
+    yield* page.items;
+    after = page.next ?? undefined;
+  } while (after !== undefined);
 }

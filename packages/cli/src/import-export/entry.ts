@@ -13,6 +13,13 @@ export interface Skipped {
   readonly why: string;
 }
 
+/** The reasons for skipping a key that is not data, so that the import is complete without it. */
+export const omissions = {
+  leased: 'it belongs to a lease',
+  locked: 'it is locked by a session',
+  folder: 'it is a folder without a value',
+} as const;
+
 /** In an export, this suffix marks the key of a binary value. No key contains NUL, so no JSON value is mistaken for bytes. */
 export const bytesSuffix = '\0base64';
 

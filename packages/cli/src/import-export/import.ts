@@ -11,11 +11,11 @@ import { showProgress } from '../output/progress.js';
 import { BatchWriter } from './batch-writer.js';
 import { detectSource } from './detect-source.js';
 import type { Source } from './detect-source.js';
-import { guardStoredValues } from './empty-values.js';
 import { beyondDefaultLimit } from './entry.js';
 import type { Entry, Skipped } from './entry.js';
 import { openImportFile } from './import-file.js';
-import { lacksValues, readEntries } from './read-entries.js';
+import { failIfLost, isLost } from './lost-keys.js';
+import { readEntries, refuseKeysOnly } from './read-entries.js';
 import type { ReadOptions } from './read-entries.js';
 
 export interface ImportFlags extends Omit<ReadOptions, 'source'> {
@@ -44,13 +44,12 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
       const all = readEntries(file, { ...options, source });
       return isDryRun ? withDefaultLimit(all, source) : all;
     };
-    const counts = { storable: 0, skipped: 0 };
+    const counts = { storable: 0, skipped: 0, lost: 0 };
     for await (const entry of entries()) {
       counts['why' in entry ? 'skipped' : 'storable'] += 1;
+      counts.lost += Number(isLost(entry));
     }
-    if (await lacksValues(file, { ...options, source })) {
-      await guardStoredValues(context, entries());
-    }
+    await refuseKeysOnly(file, { ...options, source });
     if (isDryRun) {
       await checkSchemas(context, entries(), source);
     }
@@ -59,6 +58,7 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
       : await writeEntries(context, entries(), { source, total: counts.storable });
     const skipped = skippedIn([counts.skipped > 0 ? entries() : [], refused], output);
     await report(context, { source, keys: written, skipped });
+    failIfLost(counts.lost + refused.length, options);
   } finally {
     await file.close?.();
   }

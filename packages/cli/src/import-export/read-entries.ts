@@ -6,7 +6,7 @@ import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { isObject } from '../input.js';
 import { etcdMembers } from './detect-source.js';
 import type { Source } from './detect-source.js';
-import { bytesSuffix } from './entry.js';
+import { bytesSuffix, omissions } from './entry.js';
 import type { Entry, Skipped } from './entry.js';
 import type { ImportFile } from './import-file.js';
 import { expectedFormats, jsonMembers } from './json-members.js';
@@ -16,7 +16,7 @@ export interface ReadOptions {
   readonly source: Source;
   /** Values of etcd and Consul that are valid JSON are stored as JSON, not as strings. */
   readonly json?: boolean;
-  /** Accepts an etcd listing that lacks pages or values. */
+  /** Accepts an etcd listing that lacks pages or values, and keys that cannot be stored. */
   readonly partial?: boolean;
 }
 
@@ -34,22 +34,26 @@ export async function* readEntries(file: ImportFile, options: ReadOptions): Asyn
   }
 }
 
-/** Whether the file looks like the output of `etcdctl get --keys-only`, and `--partial` does not allow that. */
-export async function lacksValues(file: ImportFile, { source, partial }: ReadOptions): Promise<boolean> {
+/** @throws CommandFailure if the file looks like the output of `etcdctl get --keys-only`, and `--partial` does not allow that. */
+export async function refuseKeysOnly(file: ImportFile, { source, partial }: ReadOptions): Promise<void> {
   if (source !== 'etcd' || partial === true) {
-    return false;
+    return;
   }
   let keys = 0;
   for await (const { name, text } of jsonMembers(file, 'kvs')) {
     if (name === 'kvs' && text !== 'null') {
       if ('value' in recordOf(text)) {
-        return false;
+        return;
       }
       keys += 1;
     }
   }
   // etcd omits an empty value, so a single key without one proves nothing.
-  return keys > 1;
+  if (keys > 1) {
+    throw invalid(
+      'The etcd export has no values. Export again without --keys-only, or add --partial to import empty values.',
+    );
+  }
 }
 
 function raftdbEntry({ name, text }: JsonMember): Entry | Skipped {
@@ -84,7 +88,7 @@ function etcdEntry({ key: encoded, value, lease }: ForeignRecord, options: ReadO
   }
   return Number(lease ?? 0) === 0
     ? fileEntry(key.toString(), bytes, options)
-    : { key: key.toString(), why: 'it belongs to a lease' };
+    : { key: key.toString(), why: omissions.leased };
 }
 
 function consulEntry({ text }: JsonMember, options: ReadOptions): Entry | Skipped {
@@ -103,12 +107,10 @@ function consulEntry({ text }: JsonMember, options: ReadOptions): Entry | Skippe
     );
   }
   if (typeof session === 'string' && session !== '') {
-    return { key, why: 'it is locked by a session' };
+    return { key, why: omissions.locked };
   }
   // Consul's web interface creates such keys for folders.
-  return bytes.length === 0 && key.endsWith('/')
-    ? { key, why: 'it is a folder without a value' }
-    : fileEntry(key, bytes, options);
+  return bytes.length === 0 && key.endsWith('/') ? { key, why: omissions.folder } : fileEntry(key, bytes, options);
 }
 
 type ForeignRecord = Readonly<Record<string, unknown>> & { readonly key: string };

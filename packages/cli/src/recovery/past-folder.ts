@@ -6,7 +6,7 @@ import type { Entry } from '../import-export/entry.js';
 import { counted } from '../output/output.js';
 import { differenceTo } from '../trees/difference.js';
 import type { Tree } from '../trees/read-tree.js';
-import { writeTree } from '../trees/write-tree.js';
+import { warnOfOverriding, writeTree } from '../trees/write-tree.js';
 import type { WriteFlags } from '../trees/write-tree.js';
 
 /** Collects the keys that a folder once had, or a single key, and writes them back. */
@@ -75,6 +75,8 @@ export class PastFolder {
       expiring: expiring.size,
       excludes: (key) => expiring.has(key),
     };
-    await writeTree(context, tree, await differenceTo(context.client, tree, context.options));
+    const difference = await differenceTo(context.client, tree, context.options);
+    warnOfOverriding(difference, context.output);
+    await writeTree(context, tree, difference);
   }
 }

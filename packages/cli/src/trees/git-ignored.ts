@@ -1,27 +1,61 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { treeLimits } from '../documents/limits.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted } from '../output/output.js';
-import type { Output } from '../output/output.js';
 
 const namesShownMax = 10;
 const gitTimeoutMs = 30_000;
-const envFile = /(?:^|\/)\.env(?:\.[^/]*)?$/;
+const envFile = /^\.env(?:\.(?!(?:example|sample|template)$).*)?$/s;
 
-/** What Git ignores is often secret. Without Git or a repository, `.env` files are suspected. @param files - Relative paths. */
-export async function warnOfIgnoredFiles(directory: string, files: readonly string[], output: Output): Promise<void> {
-  const ignored = await ignoredByGit(directory);
-  const suspects = files.filter((file) => ignored?.has(file) ?? envFile.test(file));
+/**
+ * What Git ignores is often secret. Where Git cannot tell, `.env` files are suspected. Skipping them instead would leave their
+ * keys stale, or prune them.
+ *
+ * @param files - Paths relative to the directory.
+ * @throws CommandFailure if any file is such a one, or links to one.
+ */
+export async function refuseIgnoredFiles(directory: string, files: readonly string[]): Promise<void> {
+  const root = await realpath(directory);
+  const targets = await Promise.all(files.map((file) => realpath(join(root, file))));
+  const { ignored, isComplete } = await ignoredBelow(root, targets);
+  const isSuspect = (path: string): boolean =>
+    pathsUpTo(root, path).some((each) => ignored.has(each)) || (!isComplete && envFile.test(basename(path)));
+  const suspects = files.filter((file, index) => isSuspect(join(root, file)) || isSuspect(targets[index] ?? root));
   if (suspects.length > 0) {
-    const reason = ignored === null ? 'may hold secrets' : 'Git ignores';
     const names = suspects.slice(0, namesShownMax).map((file) => JSON.stringify(file));
-    output.note(
-      `Warning: the import includes ${counted(suspects.length, 'file')} that ${reason}: ${names.join(', ')}${suspects.length > names.length ? ' and more' : ''}. Leave files out with --exclude PATTERN.`,
+    throw new CommandFailure(
+      `${directory} has ${counted(suspects.length, 'file')} that ${isComplete ? 'Git ignores' : 'may hold secrets'}: ${names.join(', ')}${suspects.length > names.length ? ' and more' : ''}. Leave files out with --exclude PATTERN, or import them with --include-ignored. Nothing was changed.`,
+      exitCodes.wrongUse,
     );
   }
 }
 
-async function ignoredByGit(directory: string): Promise<ReadonlySet<string> | null> {
+/** Git does not look into a submodule or another nested repository, so each is asked by itself. */
+async function ignoredBelow(
+  root: string,
+  files: readonly string[],
+): Promise<{ readonly ignored: ReadonlySet<string>; readonly isComplete: boolean }> {
+  const folders = new Set([root, ...files.flatMap((file) => pathsUpTo(root, dirname(file)))]);
+  const answers: (readonly string[] | null)[] = [];
+  for (const folder of folders) {
+    if (folder === root || existsSync(join(folder, '.git'))) {
+      answers.push(await ignoredByGit(folder));
+    }
+  }
+  return { ignored: new Set(answers.flatMap((paths) => paths ?? [])), isComplete: !answers.includes(null) };
+}
+
+/** The path and its ancestors below the root. */
+function pathsUpTo(root: string, path: string): string[] {
+  return path.length > root.length ? [path, ...pathsUpTo(root, dirname(path))] : [];
+}
+
+/** Absolute paths; null if Git is missing or fails. */
+async function ignoredByGit(directory: string): Promise<readonly string[] | null> {
   // A repository's own settings could name a program as its file system monitor.
   const args = [
     '-C',
@@ -37,7 +71,7 @@ async function ignoredByGit(directory: string): Promise<ReadonlySet<string> | nu
   const limits = { timeout: gitTimeoutMs, maxBuffer: treeLimits.mebibytesMax * 2 ** 20 };
   try {
     const { stdout } = await promisify(execFile)('git', args, limits);
-    return new Set(stdout.split('\0'));
+    return stdout.split('\0').flatMap((path) => (path === '' ? [] : resolve(directory, path)));
   } catch {
     return null;
   }

@@ -1,35 +1,41 @@
 import type { Context } from '../command.js';
+import { Doubts } from '../confirm.js';
+import type { ConfirmFlags } from '../confirm.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { asFolder } from '../input.js';
-import { guardStoredValues } from '../import-export/empty-values.js';
 import { isExport } from '../import-export/entry.js';
+import { failIfLost, isLost } from '../import-export/lost-keys.js';
 import { deeperFolder } from './deeper-folder.js';
 import { differenceTo } from './difference.js';
 import type { Difference } from './difference.js';
 import { readTree } from './read-tree.js';
 import type { Tree, TreeOptions } from './read-tree.js';
-import { writeTree } from './write-tree.js';
+import { warnOfOverriding, writeTree } from './write-tree.js';
 import type { WriteFlags } from './write-tree.js';
 
-export type TreeFlags = Partial<TreeOptions> & WriteFlags;
+export type TreeFlags = Partial<TreeOptions> & WriteFlags & ConfirmFlags;
 
 /** `raftctl import --prefix`: compares the source with the store, and writes only the difference. */
 export async function importTree(context: Context<TreeFlags>, path: string): Promise<void> {
   const { client, options, output } = context;
+  const doubts = new Doubts(context);
   const tree = await readTree(
     path,
     { ...options, prefix: prefixOf(options), staysFolder: (key) => staysFolder(context, key) },
-    output,
+    { output, doubts },
   );
   if (options.prune === true) {
     checkPrunable(tree);
   }
   const difference = await differenceTo(client, tree, options);
   refuseDeeperNames(tree, difference);
-  if (tree.lacksValues === true) {
-    await guardStoredValues(context, difference.changed);
+  // Only a configuration file is known to be read as a tree.
+  warnOfOverriding(difference, isExport(tree.source) || tree.source === 'directory' ? output : doubts);
+  if (difference.added.length + difference.changed.length + difference.deleted.length > 0) {
+    await doubts.settle();
   }
   await writeTree(context, tree, difference);
+  failIfLost(tree.skipped.filter(isLost).length, options);
 }
 
 function prefixOf({ prefix, prune, partial }: TreeFlags): string {

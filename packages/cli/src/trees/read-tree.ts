@@ -1,5 +1,6 @@
 import ignore from 'ignore';
 import type { KeySchemas } from '../config/key-schemas.js';
+import type { Doubts } from '../confirm.js';
 import type { DocumentFlags, Format } from '../documents/formats.js';
 import { beyondLimit, treeLimits } from '../documents/limits.js';
 import { mergeFiles } from '../documents/merge-files.js';
@@ -13,11 +14,11 @@ import type { Entry, Origin, Skipped } from '../import-export/entry.js';
 import { inMemory, openImportFile } from '../import-export/import-file.js';
 import type { ImportFile } from '../import-export/import-file.js';
 import { jsonMembers } from '../import-export/json-members.js';
-import { lacksValues, readEntries, storable } from '../import-export/read-entries.js';
+import { readEntries, refuseKeysOnly, storable } from '../import-export/read-entries.js';
 import type { ReadOptions } from '../import-export/read-entries.js';
 import type { Output } from '../output/output.js';
 import { directoryEntries } from './directory-entries.js';
-import { warnOfIgnoredFiles } from './git-ignored.js';
+import { refuseIgnoredFiles } from './git-ignored.js';
 import { duplicateKey, nestedEntries } from './nested-entries.js';
 import type { Destination } from './nested-entries.js';
 
@@ -25,6 +26,7 @@ export interface TreeOptions extends Omit<ReadOptions, 'source'>, Omit<DocumentF
   readonly format?: Format | 'export';
   /** Patterns as in `.gitignore`. */
   readonly exclude?: readonly string[];
+  readonly includeIgnored?: boolean;
 }
 
 /** What a prefix should contain. All keys include the prefix. */
@@ -42,15 +44,17 @@ export interface Tree {
   readonly expiring?: number;
   /** Those of a backup, which conceal its values also in a cluster that lacks them. */
   readonly schemas?: KeySchemas;
-  /** It is an etcd export that may be from `--keys-only`. */
-  readonly lacksValues?: boolean;
 }
 
 /** Reads and validates a whole directory or file. @throws CommandFailure */
-export async function readTree(path: string, options: TreeOptions, output: Output): Promise<Tree> {
+export async function readTree(
+  path: string,
+  options: TreeOptions,
+  { output, doubts }: { readonly output: Output; readonly doubts: Doubts },
+): Promise<Tree> {
   const { prefix, format, document } = options;
   if (isDirectory(path)) {
-    return readDirectory(path, options, output);
+    return readDirectory(path, options);
   }
   if (options.exclude !== undefined) {
     throw new CommandFailure('--exclude applies only to a directory.', exitCodes.wrongUse);
@@ -64,7 +68,7 @@ export async function readTree(path: string, options: TreeOptions, output: Outpu
     }
   }
   const name = nameOf(path);
-  const parsed = await readConfigFile(path, { format }, output);
+  const parsed = await readConfigFile(path, { format }, doubts);
   if (format === undefined && parsed.format === 'json') {
     const file = inMemory(name, parsed.documents[0]?.toJson() ?? '');
     const source = await foreignSource(file);
@@ -72,11 +76,11 @@ export async function readTree(path: string, options: TreeOptions, output: Outpu
       return readExport(file, { ...options, source });
     }
   }
-  const file = inMemory(name, mergeFiles([parsed], { document }).json);
+  const file = inMemory(name, mergeFiles([parsed], { document }));
   return collect(nestedEntries(file, options, output), parsed.format, { name, prefix });
 }
 
-async function readDirectory(path: string, options: TreeOptions, output: Output): Promise<Tree> {
+async function readDirectory(path: string, options: TreeOptions): Promise<Tree> {
   const { prefix, format, document, exclude = [] } = options;
   if ((format ?? document) !== undefined) {
     const flag = format === undefined ? '--document' : '--format';
@@ -88,17 +92,19 @@ async function readDirectory(path: string, options: TreeOptions, output: Output)
   );
   const isExcluded = (name: string): boolean => name !== '' && patterns.ignores(name);
   const tree = await collect(directoryEntries(path, { ...options, isExcluded }), 'directory', { name: path, prefix });
-  await warnOfIgnoredFiles(
-    path,
-    Array.from(tree.entries.keys(), (key) => key.slice(prefix.length)),
-    output,
-  );
+  if (options.includeIgnored !== true) {
+    await refuseIgnoredFiles(
+      path,
+      Array.from(tree.entries.keys(), (key) => key.slice(prefix.length)),
+    );
+  }
   return { ...tree, excludes: (key) => isExcluded(key.slice(prefix.length)) };
 }
 
 async function readExport(file: ImportFile, options: TreeOptions & ReadOptions): Promise<Tree> {
   const tree = await collect(readEntries(file, options), options.source, { name: file.name, prefix: options.prefix });
-  return { ...tree, lacksValues: await lacksValues(file, options) };
+  await refuseKeysOnly(file, options);
+  return tree;
 }
 
 /** Null for nested JSON. @throws CommandFailure if it could as well be the output of `raftctl export`. */

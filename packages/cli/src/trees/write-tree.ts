@@ -7,6 +7,7 @@ import { valueOf } from '../import-export/batch-writer.js';
 import { isRecovery } from '../import-export/entry.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
+import type { Output } from '../output/output.js';
 import { noteKeyUndo, noteUndo } from '../recovery/undo.js';
 import { applyDifference, checkDifference } from './apply-difference.js';
 import type { Difference } from './difference.js';
@@ -36,6 +37,14 @@ export async function writeTree(context: Context<WriteFlags>, tree: Tree, differ
   await offerUndo(context, tree, difference);
 }
 
+export function warnOfOverriding({ overriding }: Difference, output: Pick<Output, 'note'>): void {
+  if (overriding.length > 0) {
+    output.note(
+      `Warning: in applications, these values are overridden by ${counted(overriding.length, 'key')} below them, such as ${JSON.stringify(overriding[0])}. --prune deletes such keys.`,
+    );
+  }
+}
+
 function changedValues(
   { entries, schemas: sourceSchemas }: Tree,
   { added, changed, deleted, previous }: Difference,
@@ -58,7 +67,7 @@ async function report(
   { values, ...difference }: Difference & { readonly values: ChangesByKey | undefined },
 ): Promise<void> {
   const { source, entries, skipped, expiring } = tree;
-  const { kept, overriding } = difference;
+  const { kept } = difference;
   const [planned, done] = isRecovery(source) ? ['Would restore', 'Restored'] : ['Would import', 'Imported'];
   for (const { key, why } of skipped) {
     output.note(`Skipped ${JSON.stringify(key)}: ${why}`);
@@ -68,11 +77,6 @@ async function report(
   }
   if (kept.length > 0) {
     output.note(`Kept ${counted(kept.length, 'key')} with a lease or TTL, such as ${JSON.stringify(kept[0])}.`);
-  }
-  if (overriding.length > 0) {
-    output.note(
-      `Warning: in applications, ${done.toLowerCase()} values are overridden by ${counted(overriding.length, 'key')} below them, such as ${JSON.stringify(overriding[0])}. --prune deletes such keys.`,
-    );
   }
   const added = difference.added.map(({ key }) => key);
   const changed = difference.changed.map(({ key }) => key);

@@ -4,6 +4,7 @@ import { RaftdbError, rawJson } from '../../../client/src/index.js';
 import { copy } from '../../src/commands/copy.js';
 import { applyFiles, diffKeys, getMember } from '../../src/config/documents.js';
 import type { ApplyFlags } from '../../src/config/documents.js';
+import type { EditFlags } from '../../src/config/edit-key.js';
 import { setMember } from '../../src/config/set-member.js';
 import type { SetFlags } from '../../src/config/set-member.js';
 import { rollBack } from '../../src/config/versions.js';
@@ -29,8 +30,10 @@ const apply = (texts: readonly string[], flags: ApplyFlags = {}) =>
 const set = (path: string, value: string, flags: SetFlags = { json: true }) =>
   cli.run(flags, (context) => setMember(context, { key: 'app', path }, value));
 const get = (path: string) => cli.run({}, (context) => getMember(context, { key: 'app', path }));
-const compare = (from: string, to: string) => cli.run({}, (context) => diffKeys(context, { from, to }));
-const rollback = (to: number) => cli.run({ to }, (context) => rollBack(context, 'app'));
+const compare = (from: string, to: string, flags: EditFlags = { diff: true }) =>
+  cli.run(flags, (context) => diffKeys(context, { from, to }));
+const rollback = (to: number, flags: EditFlags = {}) =>
+  cli.run({ to, ...flags }, (context) => rollBack(context, 'app'));
 const put = async (json: string) => (await cli.client.put('app', rawJson(json))).revision;
 const indented = (json: string) => jsonOf(treeOf(json), '\n');
 const ending = (code: number, text: string) => ({ code, errors: expect.stringContaining(text) });
@@ -100,6 +103,18 @@ describe('config apply', () => {
     expect(await cli.stored()).toEqual({});
   });
 
+  it.each([
+    ['a name without a value', ['db: {host: a}', 'db:']],
+    ['a former boolean', ['enabled: no']],
+    ['a commit hash that reads as a number', ['commit: 12345e6']],
+  ])('writes %s only with --yes, but previews and repeats it without', async (_, texts) => {
+    expect(await apply(texts)).toMatchObject(ending(2, 'Add --yes'));
+    expect(await apply(texts, { dryRun: true })).toMatchObject(ending(0, 'line 1'));
+    expect(await cli.stored()).toEqual({});
+    expect((await apply([...texts, 'other: 1'], { yes: true })).out).toContain('Wrote');
+    expect(await apply([...texts, 'other: 1'])).toMatchObject({ code: 0 });
+  });
+
   it('keeps a TTL or a lease, and says so', async () => {
     await cli.client.put('app', {}, { ttl: '1h' });
     expect(await apply(['a: 1'])).toMatchObject(ending(0, 'keeps its TTL'));
@@ -150,11 +165,18 @@ describe('config set and get', () => {
     expect(await cli.stored()).toEqual({ app: before });
   });
 
+  it('refuse an argument that was not valid UTF-8', async () => {
+    expect(await set('a', 'caf\ufffd', {})).toMatchObject(ending(2, 'U+FFFD'));
+    expect(await cli.stored()).toEqual({});
+  });
+
   it('suggest --json where a string replaces a number', async () => {
     await put('{"a":1,"b":1}');
     await cli.client.putSchema({ key: 'app' }, { properties: { a: { type: 'integer' } } });
-    expect(await set('a', '2', {})).toMatchObject(ending(4, '--json'));
-    expect(await set('b', '2', {})).toMatchObject(ending(0, '--json'));
+    expect(await set('a', '2', { yes: true })).toMatchObject(ending(4, 'instead of a string, add --json'));
+    expect(await set('b', '2', {})).toMatchObject(ending(2, '--json'));
+    expect((await get('b')).out).toBe('1');
+    expect(await set('b', '2', { yes: true })).toMatchObject({ code: 0 });
     expect((await get('')).out).toBe('{\n  "a": 1,\n  "b": "2"\n}');
     expect(await get('constructor')).toMatchObject(ending(3, 'no member'));
   });
@@ -173,20 +195,23 @@ describe('a diff', () => {
     ]);
   });
 
-  it('shows only paths if either key is concealed', async () => {
-    await cli.client.putSchema({ key: 'app' }, { properties: { password: { writeOnly: true } } });
-    await cli.client.put('other', { a: 'secret' });
-    const first = await put('{"a":"secret1"}');
-    const runs = [
-      await apply(['a: secret2']),
-      await set('a', '"secret3"'),
-      await rollback(first),
-      await compare('app', 'other'),
-      await compare('other', 'app'),
-    ];
-    expect(runs.map(({ out }) => out.split('\n')[0])).toEqual(runs.map(() => '~ a: (concealed)'));
-    expect(JSON.stringify(runs)).not.toContain('secret');
-  });
+  it.each([false, true])(
+    'shows only paths outside a terminal, or with --diff if either key is concealed (%s)',
+    async (diff) => {
+      await cli.client.putSchema({ key: 'app' }, { properties: { password: { writeOnly: diff } } });
+      await cli.client.put('other', { a: 'secret' });
+      const first = await put('{"a":"secret1"}');
+      const runs = [
+        await apply(['a: secret2'], { diff }),
+        await set('a', 'secret3', { diff }),
+        await rollback(first, { diff }),
+        await compare('app', 'other', { diff }),
+        await compare('other', 'app', { diff }),
+      ];
+      expect(runs.map(({ out }) => out.split('\n')[0])).toEqual(runs.map(() => '~ a: (concealed)'));
+      expect(JSON.stringify(runs)).not.toContain('secret');
+    },
+  );
 
   it('shows nothing if the schemas cannot be read', async () => {
     jest.spyOn(cli.client, 'listSchemas').mockRejectedValueOnce(new Error('refused'));
@@ -208,6 +233,27 @@ describe('rollback', () => {
     },
   );
 
+  it.each([
+    ['has expired', '1s', () => until(async () => (await cli.client.getItem('app')) === undefined)],
+    ['was deleted', '1h', () => cli.client.delete('app')],
+    ['was replaced by a permanent one', '1h', () => put('2')],
+  ])('makes a value with a TTL that %s permanent only with --yes', async (_, ttl, end) => {
+    const { revision } = await cli.client.put('app', 1, { ttl });
+    await end();
+    const before = await cli.stored();
+    expect(await rollback(revision)).toMatchObject(ending(2, 'would never expire'));
+    expect(await cli.stored()).toEqual(before);
+    await rollback(revision, { yes: true });
+    expect(await cli.stored()).toEqual({ app: '1' });
+  });
+
+  it('keeps the TTL of a key that still has one', async () => {
+    const { revision } = await cli.client.put('app', 1, { ttl: '1h' });
+    await cli.client.put('app', 2, { ttl: '1h' });
+    expect(await rollback(revision)).toMatchObject({ code: 0 });
+    expect(await cli.client.getItem('app')).toMatchObject({ version: 3, remainingMs: expect.any(Number) });
+  });
+
   it('refuses a deletion, an unknown revision, and a value that breaks the present schema', async () => {
     const first = await put('1');
     await cli.client.delete('app');
@@ -228,9 +274,9 @@ describe('a missing list', () => {
     expect(await cli.stored()).toEqual({ app: indented('{"list":[{"name":1}]}') });
   });
 
-  it.each(['list.0', 'object.-'])('is not created by %s, which warns', async (path) => {
+  it.each(['list.0', 'object.-'])('is not created by %s, which is refused', async (path) => {
     await put('{"object":{}}');
-    expect(await set(path, '1')).toMatchObject(ending(0, 'is the name of a member'));
+    expect(await set(path, '1')).toMatchObject(ending(2, 'is the name of a member'));
   });
 });
 
@@ -238,9 +284,9 @@ describe('a deleted document', () => {
   const last = '{"banner":"a","db":{"password":"hidden"},"list":[1]}';
 
   it.each([
-    ['set', () => set('banner', '1'), '- db\n- list'],
+    ['set', () => set('banner', '1', { yes: true }), '- db\n- list'],
     ['a dry run', () => set('db.port', '1', { dryRun: true }), '- banner\n- db.password\n- list'],
-    ['an append', () => set('list.-', '2'), '- banner\n- db\n- list.0'],
+    ['an append', () => set('list.-', '2', { yes: true }), '- banner\n- db\n- list.0'],
     ['apply', () => apply(['{banner: b, list: [2]}']), '- db'],
   ])('makes %s name the lost members and the rollback, but no values', async (_, edit, lost) => {
     const revision = await put(last);
@@ -258,14 +304,14 @@ describe('a deleted document', () => {
   it('is noticed if it has expired', async () => {
     await cli.client.put('app', rawJson(last), { ttl: '1s' });
     await until(async () => (await cli.client.getItem('app')) === undefined);
-    expect(await set('banner', '1')).toMatchObject(ending(0, '"app" expired at revision'));
+    expect(await set('banner', '1')).toMatchObject(ending(2, '"app" expired at revision'));
   });
 
   it('is noticed if the deletion comes during the command', async () => {
     await put(last);
     beforeNextPut(() => cli.client.delete('app'));
-    expect(await set('banner', '1')).toMatchObject(ending(0, 'lacks 2 members'));
-    expect(await cli.stored()).toEqual({ app: indented('{"banner":1}') });
+    expect(await set('banner', '1')).toMatchObject(ending(2, 'lacks 2 members'));
+    expect(await cli.stored()).toEqual({});
   });
 
   it('causes no warning if nothing is lost', async () => {
@@ -276,13 +322,16 @@ describe('a deleted document', () => {
 });
 
 describe.each([false, true])('a copy with move: %s', (move) => {
-  const run = (from: string, to: string) =>
-    cli.run({}, (context) => copy(context, { from, to, move, prefix: from.endsWith('/'), overwrite: true }));
+  const run = (from: string, to: string, yes = false) =>
+    cli.run({ yes }, (context) => copy(context, { from, to, move, prefix: from.endsWith('/'), overwrite: true }));
 
-  it('warns only of the permanent keys that it makes expire', async () => {
+  it('makes permanent keys expire only with --yes', async () => {
     await Promise.all(['a/1', 'a/2', 'a/3', 'a/4', 'b/1'].map((key) => cli.client.put(key, 1, { ttl: '1h' })));
     await cli.client.putMany({ 'b/2': 1, 'b/3': 1, 'a/5': 1, 'b/5': 1 });
-    expect(await run('a/', 'b/')).toMatchObject(ending(0, '"b/2" and 1 other key: a permanent key was replaced'));
+    const before = await cli.client.page('', { keysOnly: true });
+    expect(await run('a/', 'b/')).toMatchObject(ending(2, '"b/2" and 1 other key: a permanent key is replaced'));
+    expect(await cli.client.page()).toMatchObject({ revision: before.revision });
+    expect((await run('a/', 'b/', true)).out).toContain('5 keys, such as "a/1" to "b/1"');
   });
 
   it('works behind a proxy that refuses the list of schemas', async () => {
@@ -292,10 +341,12 @@ describe.each([false, true])('a copy with move: %s', (move) => {
     expect(await run('a', 'b')).toMatchObject({ code: 0, errors: '' });
   });
 
-  it('warns if it takes a value out of concealment', async () => {
+  it('takes a value out of concealment only with --yes', async () => {
     await cli.client.putSchema({ prefix: 'secrets/' }, { writeOnly: true });
     await cli.client.put('secrets/a', 1);
     expect(await run('secrets/a', 'secrets/b')).toMatchObject({ code: 0, errors: '' });
-    expect(await run('secrets/b', 'open')).toMatchObject(ending(0, '"open": the source is concealed'));
+    expect(await run('secrets/b', 'open')).toMatchObject(ending(2, '"open": the source is concealed'));
+    expect(await cli.stored()).not.toHaveProperty('open');
+    expect(await run('secrets/b', 'open', true)).toMatchObject({ code: 0 });
   });
 });

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { dirname } from 'node:path';
+import { symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { importKeys } from '../../src/import-export/import.js';
@@ -62,9 +63,29 @@ it('updates an existing folder whose names have a slash, until --prune stores it
   expect(Object.keys(await cli.stored())).toEqual(['a/limits']);
 });
 
-it('warns of a stored key that overrides an imported value', async () => {
+it('imports a value that a stored key overrides only with --yes', async () => {
   await cli.client.putMany(keysOf('db/port dbx/port', 'a/'));
-  expect(await importJson({ db: 'off' })).toMatchObject(ending(0, '1 key below them, such as "a/db/port"'));
+  expect(await importJson({ db: 'off' })).toMatchObject(ending(2, '1 key below them, such as "a/db/port"'));
+  expect(await cli.stored()).not.toHaveProperty(['a/db']);
+  expect(await importJson({ db: 'off' }, { yes: true })).toMatchObject({ code: 0 });
+});
+
+it('imports a file with a doubtful line only with --yes', async () => {
+  const file = cli.file('twice.env', 'A=1\nA=2');
+  expect(await importPath(file)).toMatchObject(ending(2, 'appears twice'));
+  expect(await cli.stored()).toEqual({});
+  await importPath(file, { yes: true });
+  expect(await cli.stored()).toEqual({ 'a/A': '"2"' });
+});
+
+it.each([
+  ['without', importExport],
+  ['with', importJson],
+])('fails an export %s a prefix that has a key which cannot be stored, unless it may be partial', async (_, run) => {
+  const keys = { x: 1, ['k'.repeat(2000)]: 1 };
+  expect(await run(keys, { format: 'export', dryRun: true })).toMatchObject(ending(4, 'add --partial'));
+  expect(await run(keys, { format: 'export' })).toMatchObject(ending(6, '1 key cannot be stored'));
+  expect(await run(keys, { format: 'export', partial: true })).toMatchObject(ending(0, 'Skipped'));
 });
 
 it('checks every key against its schema in a dry run, with or without a prefix', async () => {
@@ -99,30 +120,51 @@ it.each([
   expect(await cli.stored()).toEqual({ 'a/x': '"#1"' });
 });
 
-it('imports an etcd export without values, unless it would empty a stored value', async () => {
+it('imports an etcd export without values only with --partial', async () => {
   const etcd = { header: { cluster_id: 1 }, kvs: [{ key: btoa('x') }, { key: btoa('y') }] };
-  expect(await importJson(etcd)).toMatchObject(ending(0, '--keys-only'));
-  await cli.client.putMany({ x: '', y: 1, 'a/y': 1 });
-  expect(await importJson(etcd)).toMatchObject(ending(2, 'would empty "a/y"'));
-  expect(await importExport(etcd)).toMatchObject(ending(2, 'would empty "y"'));
+  expect(await importJson(etcd)).toMatchObject(ending(2, '--keys-only'));
+  expect(await importExport(etcd)).toMatchObject(ending(2, '--keys-only'));
+  expect(await cli.stored()).toEqual({});
   await importJson(etcd, { partial: true });
-  expect(await cli.stored()).toEqual({ x: '""', y: '1', 'a/x': '""', 'a/y': '""' });
+  expect(await cli.stored()).toEqual({ 'a/x': '""', 'a/y': '""' });
 });
 
 it('neither writes nor prunes what --exclude matches', async () => {
   const [first = ''] = ['x', '.env', 'db/k.pem', 'tmp/y'].map((name) => cli.file(`plain/${name}`, ''));
-  expect(await importPath(dirname(first), { dryRun: true })).toMatchObject(ending(0, '".env"'));
+  expect(await importPath(dirname(first), { dryRun: true })).toMatchObject(ending(2, '".env"'));
   await cli.client.putMany(keysOf('a/tmp/old a/old a/ a// a/../x'));
   const run = await importPath(dirname(first), { prune: true, exclude: ['./.env', '*.pem', 'tmp/'] });
   expect([run.errors, await cli.stored()]).toEqual([onlyUndo, { 'a/x': '""', 'a/tmp/old': '1' }]);
 });
 
+it('imports a template of a .env file', async () => {
+  expect(await importPath(dirname(cli.file('template/.env.example', '')))).toMatchObject({ code: 0, errors: '' });
+});
+
 describeIf(hasProgram('git'))('in a Git repository', () => {
-  it('warns of the files that a parent directory ignores', async () => {
-    const root = dirname(cli.file('repository/.gitignore', 'local/'));
+  function repository(name: string, ignored: string): string {
+    const root = dirname(cli.file(`${name}/.gitignore`, ignored));
     execFileSync('git', ['init', '-q', root], { env: { PATH: process.env.PATH } });
+    return root;
+  }
+
+  it('neither writes nor prunes beside a file that a parent directory ignores, unless that is included', async () => {
+    repository('repository', 'local/');
     cli.file('repository/config/local/é', '');
-    const run = await importPath(dirname(cli.file('repository/config/x', '')));
-    expect(run).toMatchObject(ending(0, '1 file that Git ignores: "local/é"'));
+    const folder = dirname(cli.file('repository/config/x', ''));
+    await cli.client.putMany(keysOf('a/old a/local/é'));
+    const before = await cli.stored();
+    expect(await importPath(folder, { prune: true })).toMatchObject(ending(2, '1 file that Git ignores: "local/é"'));
+    expect(await cli.stored()).toEqual(before);
+    await importPath(folder, { prune: true, includeIgnored: true });
+    expect(await cli.stored()).toEqual({ 'a/local/é': '""', 'a/x': '""' });
+  });
+
+  it('finds an ignored file behind a link and in a nested repository', async () => {
+    const root = repository('outer', '*.pem');
+    repository('outer/inner', 'secret');
+    cli.file('outer/inner/secret', '');
+    symlinkSync(cli.file('outer/key.pem', ''), join(root, 'link'));
+    expect(await importPath(root, { exclude: ['*.pem'] })).toMatchObject(ending(2, ': "inner/secret", "link".'));
   });
 });

@@ -19,6 +19,8 @@ export class InProcess {
   }
 
   static async start(): Promise<InProcess> {
+    // The commands then behave as in a script, also if the tests run at a terminal.
+    process.env.CI = 'true';
     return new InProcess(await startTestServer());
   }
 

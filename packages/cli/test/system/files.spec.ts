@@ -83,8 +83,8 @@ it.each([
   expect(await client.get('piped')).toEqual(value);
 });
 
-it('warns of an argument that is not UTF-8', async () => {
-  expect((await shell("raftctl put a $'\\377'")).errors).toContain('--file');
+it('refuses an argument that is not UTF-8', async () => {
+  expect(await shell("raftctl put a $'\\377'")).toMatchObject({ code: 2, errors: expect.stringContaining('U+FFFD') });
 });
 
 it('get writes all bytes to a pipe that is smaller than they are, and adds nothing', async () => {
@@ -167,7 +167,7 @@ it('imports any file from Consul byte for byte, and skips only what exceeds the 
   }));
   writeFileSync(join(folder, 'consul.json'), JSON.stringify(dump));
   const summary = `${files.length} keys from consul, 1 skipped\n`;
-  const { out } = await shell('raftctl import --dry-run consul.json; raftctl import consul.json');
+  const { out } = await shell('raftctl import --partial --dry-run consul.json; raftctl import --partial consul.json');
   expect(out).toBe(`Would import ${summary}Imported ${summary}`);
   for (const { key, value } of dump.slice(0, -1)) {
     expect([key, base64Of(await client.getRaw(key)) === value]).toEqual([key, true]);

@@ -223,7 +223,7 @@ it('keeps all digits of numbers', async () => {
 it('imports what fits, and names the rest', async () => {
   const content = { 'sizes/a': 1, 'sizes/large': 'x'.repeat(2 ** 20), 'sizes/z': 2 };
   const run = await raftctl(['import', '-'], JSON.stringify(content));
-  expect(run).toMatchObject({ code: 0, out: 'Imported 2 keys from raftdb, 1 skipped\n' });
+  expect(run).toMatchObject({ code: 6, out: 'Imported 2 keys from raftdb, 1 skipped\n' });
   expect(run.errors).toMatch(/^Skipped "sizes\/large": .*1048576 bytes/);
   expect(await raftctl(['ls', 'sizes/'])).toEqual(ok('sizes/a\nsizes/z\n'));
 });

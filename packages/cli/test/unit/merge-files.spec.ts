@@ -10,7 +10,7 @@ function merge(texts: readonly string[], { type = 'yaml', document }: { type?: s
   const files = texts.map((text, index) =>
     parseFile({ name: `${index}.${type}`, bytes: Buffer.from(text) }, { isOverride: index > 0 }, output),
   );
-  return { ...mergeFiles(files, { document }), notes };
+  return { json: mergeFiles(files, { document }), notes };
 }
 
 it.each([
@@ -21,7 +21,6 @@ it.each([
   ['shared: &shared\nlimits: *shared', 'line 1: limits', 3],
 ])('warns of the values that a bare name deletes in %j', (override, place, lostValues) => {
   expect(merge([defaults, override])).toMatchObject({
-    lostValues,
     notes: [expect.stringContaining(`1.yaml, ${place} has no value, which deletes ${lostValues} earlier value`)],
   });
 });
@@ -29,14 +28,14 @@ it.each([
 it.each(['limits: null', 'limits: ~', 'limits: {}', 'region: ""', 'other:', 'unset:', 'list:\n- a:'])(
   'does not warn of %j',
   (override) => {
-    expect(merge([defaults, override])).toMatchObject({ lostValues: 0, notes: [] });
+    expect(merge([defaults, override])).toMatchObject({ notes: [] });
   },
 );
 
 it('deletes by a bare name as by null, and does not count what a later file sets again', () => {
   expect(merge(['a: {b: 1, c: 2}\nd:', 'a:', 'a: {b: 3}'])).toMatchObject({
     json: '{"d":null,"a":{"b":3}}',
-    lostValues: 1,
+    notes: [expect.stringContaining('deletes 1 earlier value.')],
   });
 });
 

@@ -5,9 +5,7 @@ import { mergeFiles } from '../../src/documents/merge-files.js';
 import { parseFile } from '../../src/documents/read-document.js';
 
 function read(name: string, contents: string | Buffer, flags: DocumentFlags = {}, note = jest.fn()): string {
-  return compactJson(
-    rawJson(mergeFiles([parseFile({ name, bytes: Buffer.from(contents) }, flags, { note })], flags).json),
-  );
+  return compactJson(rawJson(mergeFiles([parseFile({ name, bytes: Buffer.from(contents) }, flags, { note })], flags)));
 }
 
 it.each([
@@ -64,6 +62,15 @@ it.each([
   const note = jest.fn();
   read(name, text, {}, note);
   expect(note.mock.calls).toEqual([[expect.stringContaining(warning)]]);
+});
+
+it.each([
+  ['a.properties', 'a=\\"b\\"'],
+  ['a.env', 'A=1\nA=1'],
+])('does not warn of %s with %j, which is unambiguous', (name, text) => {
+  const note = jest.fn();
+  read(name, text, {}, note);
+  expect(note).not.toHaveBeenCalled();
 });
 
 it.each([
