@@ -210,12 +210,12 @@ it('the application of the README runs its job with the live settings', async ()
 });
 
 it('secrets: a concealed password is rotated without being printed', async () => {
-  const rotate = /^ +(.*raftctl config set .*)$/m.exec(readPage(pageOf('secrets')))?.[1] ?? '';
-  await save('new-password', 'second\n');
+  const rotate = /^ +(raftctl config get .*)$/m.exec(readPage(pageOf('secrets')))?.[1] ?? '';
+  await save('new-login.yaml', 'user: app_b\npassword: second\n');
   expect(await shell([...commandsOf(pageOf('secrets'), 'Concealed values'), rotate].join('\n'))).not.toMatch(
     /first|second/,
   );
-  expect(await shell('raftctl get secrets/db')).toBe('{"password":"second"}\n');
+  expect(await shell('raftctl get secrets/db')).toBe('{"password":"second","user":"app_b"}\n');
 });
 
 function pageOf(guide: string): string {
