@@ -88,11 +88,14 @@ Example:
 export const copyHelp = `
 What carries over:
   Keys keep their values, and their lease or remaining TTL. History and schemas do not carry over,
-  and the schema of the destination must accept the values. A held lock cannot be copied.
+  and the schema of the destination must accept the values. A held lock cannot be copied. A copy
+  needs --yes or an answer at a terminal if a concealed value would not be concealed at the
+  destination, or if a key that expires would replace a permanent one.
 
 The destination:
-  A destination that ends with / is a folder. --overwrite replaces existing keys, and keeps those
-  that only the destination has.
+  A destination that ends with / is a folder. --prefix copies the contents of a folder, not the
+  folder itself: with team/ and archive/, team/a becomes archive/a. To get archive/team/a, name
+  archive/team/. --overwrite replaces existing keys, and keeps those that only the destination has.
 
 Limits:
   A copy is atomic for up to 128 keys, and a move for up to 64, with at most 1 MiB of values. A
@@ -104,7 +107,8 @@ Examples:
   raftctl cp config/staging config/shop --overwrite`;
 
 export const moveHelp = `
-The rules and limits are those of a copy. See raftctl cp --help.
+--prefix moves the contents of a folder: with team/ and archive/, team/a becomes archive/a. The
+rules and limits are those of a copy. See raftctl cp --help.
 
 Example:
   raftctl mv --prefix app-copy/ archive/app/`;

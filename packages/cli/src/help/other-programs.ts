@@ -41,12 +41,10 @@ Replacing the file:
 
 Permissions:
   A new file is readable only by its owner, unless you pass --mode, such as 644. An existing file
-  keeps its mode, and its owner and group if raftctl's user may set them. A group that cannot be
-  kept loses its permissions, with a warning. On Windows, a mode decides only whether the file is
-  read-only, and has no effect on who may read it.
-
-  An access control list is lost without a warning, and its mask becomes the permissions of the
-  file's group. Set a default ACL on the directory instead.
+  keeps its mode, its owner and group if raftctl's user may set them, and on Linux its ACL. It gains
+  no ACL from its directory. If its readers would lose access because one of these cannot be kept,
+  raftctl leaves the file as it is, unless you pass --mode. On Windows, a mode decides only whether
+  the file is read-only, and has no effect on who may read it.
 
 Checking a value:
   With --check, a value replaces the file only if that program exits with 0. Otherwise raftctl
@@ -55,8 +53,9 @@ Checking a value:
   --kill-after is killed and retried.
 
   The program gets the path of a candidate file as its last argument, or in place of %s. Quotes
-  group words, but no shell is used. A script, also one after sh -c, finds the path in $1. The
-  program's output goes to standard error, unless the key is concealed (docs/guides/secrets.md).
+  group words, but no shell is used. A script, also one after sh -c, finds the path in $1, and
+  the latter is refused if it does not use it. The program's output goes to standard error, unless
+  the key is concealed (docs/guides/secrets.md).
 
   The candidate is a hidden file beside the real one, with the same extension and permissions. Make
   sure that your service does not load it: the pattern *.conf skips hidden files in nginx, but not

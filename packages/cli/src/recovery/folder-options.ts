@@ -10,7 +10,7 @@ export interface RecoveryFlags extends WriteFlags {
 /** Adds the flags that `rollback` and `restore` share. The command declares `--prefix` and `--dry-run` itself. */
 export function addFolderOptions(command: Command): Command {
   return command
-    .option('--diff', 'with --prefix: also show the old and new values')
+    .option('--diff', 'show the old and new values; restore needs --prefix for that')
     .option('--prune', 'with --prefix: delete the keys that were created since, except those with a lease or TTL')
     .option('--literal', 'with --prefix: add no slash, so that shop includes shop-admin/');
 }

@@ -31,7 +31,9 @@ function raftctl(command: string, input = '', token = secret): Promise<Run> {
 
 it('applies, promotes, shows who changed what, and rolls back', async () => {
   writeFileSync(join(folder, 'defaults.yaml'), 'percent: 10\nname: shop');
-  const applied = JSON.parse((await raftctl('config apply prod defaults.yaml -o json')).out) as { revision: number };
+  const applied = JSON.parse((await raftctl('config apply prod defaults.yaml -o json --diff')).out) as {
+    revision: number;
+  };
   expect(applied).toMatchObject({ changed: true, changes: [{ type: 'added', path: '/percent', value: 10 }, {}] });
   await raftctl('config apply staging defaults.yaml -', '{"percent": 50}');
   await raftctl('cp staging prod --overwrite');
@@ -63,4 +65,28 @@ it('refuses an empty pipe as an override, because its writer may have failed', a
   writeFileSync(join(folder, 'base.yaml'), 'a: 1');
   expect(await raftctl('config apply piped base.yaml -')).toMatchObject({ code: 2 });
   expect(await raftctl('config apply piped base.yaml -', '# none')).toMatchObject({ code: 0 });
+});
+
+it('prints values into a pipe only with --diff, also as JSON', async () => {
+  const { revision } = JSON.parse((await raftctl('config apply logged - -o json', 'a: old')).out) as {
+    revision: number;
+  };
+  expect(JSON.parse((await raftctl('config set logged a new -o json')).out)).toMatchObject({
+    concealed: true,
+    changes: [expect.not.objectContaining({ value: 'new' })],
+  });
+  expect((await raftctl(`rollback logged --to ${revision} --diff`)).out).toContain('~ a: "new" -> "old"');
+});
+
+it.each([
+  ['schema del vault', '', 'shows the values'],
+  ['schema set vault -', '{}', 'shows the values'],
+  ['schema set vault/ -', '{}', 'without --prefix'],
+  ['schema set vault -', 'writeOnly: true\nenum: [on]', 'YAML 1.2'],
+])('runs %s with %j only with --yes', async (command, input, warning) => {
+  await raftctl('schema set vault -', 'writeOnly: true');
+  const before = await raftctl('schema list');
+  expect(await raftctl(command, input)).toMatchObject({ code: 2, errors: expect.stringContaining(warning) });
+  expect(await raftctl('schema list')).toEqual(before);
+  expect(await raftctl(`${command} --yes`, input)).toMatchObject({ code: 0 });
 });

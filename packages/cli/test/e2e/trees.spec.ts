@@ -76,6 +76,7 @@ describe('cp and mv', () => {
       keys: 4,
       steps: 1,
       revision: revision + 1,
+      first: { from: 'a/json', to: 'b/json' },
     });
     expect(await stored()).toEqual({
       'b/json': json,
@@ -97,9 +98,9 @@ describe('cp and mv', () => {
 
   it('need --in-steps beyond one transaction', async () => {
     await client.putMany(numbered(128));
-    expect((await raftctl('cp --prefix a a2')).out).toBe('Copied 128 keys\n');
+    expect((await raftctl('cp --prefix a a2')).out).toMatch(/^Copied 128 keys, such as "a\/(.+)" to "a2\/\1"\n$/);
     expect(await raftctl('mv --prefix a b')).toMatchObject(failure(4, '--in-steps'));
-    expect((await raftctl('mv --prefix a b --in-steps')).out).toBe('Moved 128 keys in 2 steps\n');
+    expect((await raftctl('mv --prefix a b --in-steps')).out).toMatch(/^Moved 128 keys in 2 steps, such as /);
     expect([await client.count('a/'), await client.count('b/')]).toEqual([0, 128]);
   });
 
@@ -224,9 +225,9 @@ describe('schema', () => {
     expect(await client.listSchemas()).toEqual([]);
   });
 
-  it.each(['schema set a -', 'schema del a'])('warns if `%s` ends the concealment', async (command) => {
+  it.each(['schema set a -', 'schema del a'])('lets `%s` end the concealment with --yes', async (command) => {
     await client.putSchema({ key: 'a' }, { writeOnly: true });
-    expect(await raftctl(command, '{}')).toMatchObject({
+    expect(await raftctl(`${command} --yes`, '{}')).toMatchObject({
       code: 0,
       errors: expect.stringContaining('earlier versions'),
     });
@@ -246,7 +247,7 @@ describe('schema', () => {
     expect(stopped).toMatchObject(failure(6, 'Moved 64 of 100 keys'));
     expect(stopped.errors).not.toContain('Nothing was changed');
     await client.deleteSchema({ key: 'b/1099' });
-    expect((await raftctl('mv --prefix a b --in-steps --overwrite')).out).toBe('Moved 36 keys\n');
+    expect((await raftctl('mv --prefix a b --in-steps --overwrite')).out).toMatch(/^Moved 36 keys, such as /);
     expect(await client.count('b/')).toBe(100);
   });
 });

@@ -131,6 +131,15 @@ describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
     }
   });
 
+  it('keeps a TTL that a key gets meanwhile', async () => {
+    await cli.client.put('a/x', 1);
+    const recover = await remember();
+    await cli.client.put('a/x', 2);
+    beforeFirstWrite(() => cli.client.put('a/x', 3, { ttl: '1h' }));
+    await recover();
+    expect(await cli.client.getItem('a/x')).toMatchObject({ version: 4, remainingMs: expect.any(Number) });
+  });
+
   it('restores several pages, and values of the largest size', async () => {
     await cli.client.putMany(numbered(5100));
     await cli.client.put('a/bytes', new Uint8Array(2 ** 20).fill(255));
@@ -194,8 +203,11 @@ describe('restore --prefix with the name of a key', () => {
     expect(await cli.stored()).toEqual({ a: '1' });
   });
 
-  it('prefers the folder of that name, and warns', async () => {
-    expect((await restore(await backupOf('c', ['a', 'a/x']))).errors).toContain('also has the key "a"');
+  it('refuses a name that is also a folder, unless it ends with a slash', async () => {
+    const backup = await backupOf('c', ['a', 'a/x']);
+    expect(await restore(backup)).toMatchObject(failure(2, 'both the key "a" and a folder'));
+    expect(await cli.stored()).toEqual({});
+    await restore(backup, { prefix: 'a/' });
     expect(await cli.stored()).toEqual({ 'a/x': '1' });
   });
 
@@ -207,10 +219,9 @@ describe('restore --prefix with the name of a key', () => {
   });
 });
 
-it('warns if a second --prefix replaces the first', () => {
-  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
-  expect(folderName('b', folderName('a'))).toBe('b');
-  expect(write.mock.calls).toEqual([[expect.stringContaining('"a" is ignored')]]);
+it('refuses a second --prefix that would replace the first', () => {
+  expect(() => folderName('b', folderName('a'))).toThrow('once for each');
+  expect(folderName('a', folderName('a'))).toBe('a');
 });
 
 it('refuses a revision in the future, and points to backups for one before a restore', async () => {

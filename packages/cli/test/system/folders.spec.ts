@@ -102,11 +102,20 @@ it('points to backups if the deleted folder does not fit the history, and restor
 });
 
 describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('at a terminal', () => {
-  it('config set only warns if its value has used up standard input', async () => {
+  it('config set refuses if its value has used up standard input', async () => {
     await client.put('typed', { b: 1 });
     await client.delete('typed');
     const run = await shell(String.raw`printf 'x\n\004' | script -qec 'raftctl config set typed a -' /dev/null`);
-    expect(run).toMatchObject({ code: 0, out: expect.stringContaining('lacks 1 member') });
+    expect(run).toMatchObject({ code: 2, out: expect.stringMatching(/lacks 1 member.*Add --yes/s) });
+  });
+
+  it.each([
+    ['', true],
+    ['CI=true', false],
+  ])('a diff with "%s" shows values: %s', async (variable, shows) => {
+    await client.put('shown', { a: 'old' });
+    const { out } = await shell(`${variable} script -qec 'raftctl config set shown a new' /dev/null`);
+    expect(out).toContain(shows ? '~ a: "old" -> "new"' : '~ a: (concealed)');
   });
 
   it('config apply keeps a change that is made while it asks', async () => {
@@ -125,7 +134,9 @@ describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('at a terminal',
       ['', 'yes', true, true],
       ['--yes', '', false, true],
       ['--dry-run', '', false, false],
-      ['| cat', '', false, true],
+      ['| cat', 'yes', true, true],
+      ['< /dev/null', 'yes', false, false],
+      ['2>&1 | cat', 'yes', false, false],
     ])('with "%s" and the answer "%s" asks: %s, and writes: %s', async (args, answer, asks, writes) => {
       writeFileSync(join(folder, 'base.yaml'), 'b: 1');
       writeFileSync(join(folder, 'blank.yaml'), 'b:');
