@@ -9,10 +9,6 @@ export interface ConfirmFlags {
   readonly dryRun?: boolean;
 }
 
-export function shouldAsk({ yes, dryRun }: ConfirmFlags): boolean {
-  return yes !== true && dryRun !== true;
-}
-
 /** Collects the reasons why a write may not do what its author means, so that one question covers them all. */
 export class Doubts implements Pick<Output, 'note'> {
   private hasAny = false;
@@ -27,7 +23,8 @@ export class Doubts implements Pick<Output, 'note'> {
 
   /** Call it before the first write. @throws as {@link confirm} does. */
   async settle(): Promise<void> {
-    if (this.hasAny && shouldAsk(this.context.options)) {
+    const { yes, dryRun } = this.context.options;
+    if (this.hasAny && yes !== true && dryRun !== true) {
       await confirm('Nothing is written unless you accept the warnings above.');
     }
   }

@@ -12,7 +12,6 @@ import { noteUndo } from '../recovery/undo.js';
 interface DeleteFlags {
   readonly prefix?: boolean;
   readonly literal?: boolean;
-  readonly yes?: boolean;
 }
 
 export function addDeleteCommand(program: Command): void {
@@ -22,7 +21,7 @@ export function addDeleteCommand(program: Command): void {
     .description('delete keys, or all keys with a prefix')
     .option('--prefix', 'treat each key as a prefix, such as shop/')
     .option('--literal', 'with --prefix: accept a prefix such as shop, which includes shop-admin/')
-    .addOption(new Option('-y, --yes', 'the same as --literal').hideHelp())
+    .addOption(new Option('-y, --yes', 'accepted as by other commands, but nothing is asked').hideHelp())
     .addHelpText('after', deleteHelp)
     .action(withClient<DeleteFlags>((context, ...operands) => deleteKeys(context, operands as string[])));
 }
@@ -65,7 +64,7 @@ export async function deleteKeys(context: Context<DeleteFlags>, operands: readon
 }
 
 /** Before the first deletion, so that a refused command changes nothing. */
-function checkOperands(operands: readonly string[], { prefix, literal, yes }: DeleteFlags): void {
+function checkOperands(operands: readonly string[], { prefix, literal }: DeleteFlags): void {
   if (prefix !== true) {
     refuseFolderFlags({ literal });
     return;
@@ -74,7 +73,7 @@ function checkOperands(operands: readonly string[], { prefix, literal, yes }: De
     if (operand === '') {
       throw new CommandFailure('A prefix must not be empty. Nothing was changed.', exitCodes.wrongUse);
     }
-    const reason = literal === true || yes === true ? null : whyPrefixIsOpen(operand);
+    const reason = literal === true ? null : whyPrefixIsOpen(operand);
     if (reason !== null) {
       throw new CommandFailure(inLine(`${reason}, or add --literal. Nothing was changed.`), exitCodes.wrongUse);
     }

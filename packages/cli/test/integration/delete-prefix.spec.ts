@@ -13,7 +13,8 @@ beforeEach(() => cli.client.putMany({ 'other/a': 1, 'shop/a': 1, 'shop-admin/a':
 it.each([
   { operands: ['shop/'], flags: {}, code: 0, says: '', left: 2 },
   { operands: ['shop'], flags: { literal: true }, code: 0, says: '', left: 1 },
-  { operands: ['shop'], flags: { yes: true }, code: 0, says: '', left: 1 },
+  { operands: ['shop/'], flags: { yes: true }, code: 0, says: '', left: 2 },
+  { operands: ['shop'], flags: { yes: true }, code: 2, says: 'or add --literal', left: 3 },
   { operands: ['other/', 'shop'], flags: {}, code: 2, says: 'as in "shop/", or add --literal', left: 3 },
   { operands: ['other/', ''], flags: { literal: true }, code: 2, says: 'must not be empty', left: 3 },
   { operands: ['shop/a'], flags: { literal: true, prefix: false }, code: 2, says: 'needs --prefix', left: 3 },
