@@ -9,10 +9,12 @@ import type {
 } from '../../../../src/shared/protocol/schemas.js';
 import { compactJson } from '../../../client/src/exact-json.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
+import { bigintJson } from '../../../client/src/values/bigint-json.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { Doubts } from '../confirm.js';
 import type { ConfirmFlags } from '../confirm.js';
+import { jsonOf, treeOf } from '../documents/json-tree.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { schemaSetHelp } from '../help/config.js';
 import { checkedJson, decodeText, isYaml, nameOf, readInput } from '../input.js';
@@ -93,10 +95,10 @@ async function readSchema(file: string, doubts: Doubts): Promise<JsonSchema> {
   const text = decodeText(await readInput(file, { mebibytesMax: 1, remedy: 'Split the schema by prefix.' }), name);
   if (isYaml(file, text)) {
     const { yamlToJson } = await import('../documents/yaml-to-json.js');
-    return JSON.parse(yamlToJson({ name, text }, doubts)) as JsonSchema;
+    return bigintJson.parse(yamlToJson({ name, text }, doubts)) as JsonSchema;
   }
   checkedJson(text, name);
-  return JSON.parse(text) as JsonSchema;
+  return bigintJson.parse(text) as JsonSchema;
 }
 
 /** A response covers a bounded number of values. Dry runs check the rest. */
@@ -131,7 +133,7 @@ async function getSchema({ client, options, output }: Context<ScopeFlags>, key =
   if (found === undefined) {
     throw noSchema(scope);
   }
-  await output.result(found, () => JSON.stringify(found.schema, null, 2));
+  await output.result(found, () => jsonOf(treeOf(compactJson(found.schema)), '\n'));
 }
 
 async function listSchemas({ client, output }: Context<unknown>): Promise<void> {

@@ -225,6 +225,12 @@ describe('schema', () => {
     expect(await client.listSchemas()).toEqual([]);
   });
 
+  it.each(['{"const": 9007199254740993}', 'const: 9007199254740993'])('keeps the digits of %s', async (schema) => {
+    await raftctl('schema set a -', schema);
+    expect((await raftctl('schema get a')).out).toBe('{\n  "const": 9007199254740993\n}\n');
+    await client.deleteSchema({ key: 'a' });
+  });
+
   it.each(['schema set a -', 'schema del a'])('lets `%s` end the concealment with --yes', async (command) => {
     await client.putSchema({ key: 'a' }, { writeOnly: true });
     expect(await raftctl(`${command} --yes`, '{}')).toMatchObject({
