@@ -1,6 +1,7 @@
 import { pointerOf } from '../../../../src/shared/protocol/json-pointer.js';
 import { compactJson, exactJson, rawJson } from '../../../client/src/exact-json.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
+import type { Context } from '../command.js';
 import { jsonOf, treeOf } from '../documents/json-tree.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { inLine } from '../output/escape.js';
@@ -47,6 +48,13 @@ export function diff({ previous, value }: Versions, { concealed }: { readonly co
 /** Any value may be a secret, and what does not go to a person goes to a log. */
 export function showsValues(flags: DiffFlags): boolean {
   return flags.diff === true || isAttended(process.stdout);
+}
+
+/** Names the option that a diff without values lacks. */
+export function noteHiddenValues({ options, output }: Context<DiffFlags>, changes: readonly Change[]): void {
+  if (changes.length > 0 && !showsValues(options)) {
+    output.note('Outside a terminal, a diff has no values. To print them, add --diff.');
+  }
 }
 
 export function changeLine({ type, path, previous, value }: Change): string {

@@ -14,7 +14,7 @@ import type { ParsedFile } from '../documents/read-document.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted } from '../output/output.js';
 import { textOf } from '../output/values.js';
-import { changeJson, changeLine, diff, showsValues } from './diff.js';
+import { changeJson, changeLine, diff, noteHiddenValues, showsValues } from './diff.js';
 import type { DiffFlags, Versions } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
@@ -73,13 +73,18 @@ export async function getMember({ client, output }: Context<unknown>, { key, pat
 
 /** `raftctl config diff`. */
 export async function diffKeys(
-  { client, options, output }: Context<DiffFlags>,
+  context: Context<DiffFlags>,
   { from, to }: { readonly from: string; readonly to: string },
 ): Promise<void> {
+  const { client, options, output } = context;
   const [before, after] = await Promise.all([existingItem(client, from), existingItem(client, to)]);
   const schemas = await KeySchemas.load(client);
-  const concealed = !showsValues(options) || schemas.conceals(from) || schemas.conceals(to);
+  const isSecret = schemas.conceals(from) || schemas.conceals(to);
+  const concealed = isSecret || !showsValues(options);
   const changes = diff({ previous: before.value, value: after.value }, { concealed });
+  if (!isSecret) {
+    noteHiddenValues(context, changes);
+  }
   const summary = `${counted(changes.length, 'change')} from ${JSON.stringify(from)} to ${JSON.stringify(to)}`;
   await output.result({ from, to, concealed, changes: changes.map(changeJson) }, () =>
     [...changes.map(changeLine), summary].join('\n'),

@@ -5,7 +5,7 @@ import { DryRun } from '../dry-run.js';
 import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
 import { lifetimeOf } from '../import-export/expiring-keys.js';
 import { counted } from '../output/output.js';
-import { changeJson, changeLine, diff, isIdentical, showsValues } from './diff.js';
+import { changeJson, changeLine, diff, isIdentical, noteHiddenValues, showsValues } from './diff.js';
 import type { Change, DiffFlags, Versions } from './diff.js';
 import { KeySchemas } from './key-schemas.js';
 
@@ -39,6 +39,9 @@ export async function editKey(context: Context<EditFlags>, edit: Edit): Promise<
   const concealed = !showsValues(options) || schemas.conceals(key);
   const outcome = await carryOut(context, edit, { item, concealed });
   const name = JSON.stringify(key);
+  if (!schemas.conceals(key)) {
+    noteHiddenValues(context, outcome.changes);
+  }
   if (!schemas.hasOwn(key)) {
     output.note(
       `Warning: ${name} has no schema of its own, so writes to other keys will displace its history. For lasting versions, attach one with \`raftctl schema set\`, even {}, unless the key is a counter.`,

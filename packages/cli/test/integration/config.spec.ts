@@ -210,6 +210,7 @@ describe('a diff', () => {
       ];
       expect(runs.map(({ out }) => out.split('\n')[0])).toEqual(runs.map(() => '~ a: (concealed)'));
       expect(JSON.stringify(runs)).not.toContain('secret');
+      expect(runs.map(({ errors }) => errors.includes('add --diff'))).toEqual(runs.map(() => !diff));
     },
   );
 
