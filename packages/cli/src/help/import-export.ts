@@ -35,8 +35,8 @@ A tree from a directory:
   neither written nor pruned.
 
   A directory with files that Git ignores is refused, unless you leave them out with --exclude or
-  pass --include-ignored. Without Git or a repository, that applies to .env and .env.*, except
-  .env.example, .env.sample and .env.template.
+  pass --include-ignored. Where Git cannot tell, that applies to what the .gitignore files name,
+  and to .env and .env.* except .env.example, .env.sample and .env.template.
 
 A tree from a file:
   A configuration file (see "File formats" in raftctl's README) is split into one key per value, so

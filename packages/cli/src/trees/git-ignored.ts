@@ -6,13 +6,14 @@ import { promisify } from 'node:util';
 import { treeLimits } from '../documents/limits.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted } from '../output/output.js';
+import { GitignoreFiles } from './gitignore-files.js';
 
 const namesShownMax = 10;
 const gitTimeoutMs = 30_000;
 const envFile = /^\.env(?:\.(?!(?:example|sample|template)$).*)?$/s;
 
 /**
- * What Git ignores is often secret. Where Git cannot tell, `.env` files are suspected. Skipping them instead would leave their
+ * What Git ignores is often secret. Where Git cannot tell, `.env` files and those that a `.gitignore` names are suspected. Skipping them instead would leave their
  * keys stale, or prune them.
  *
  * @param files - Paths relative to the directory.
@@ -22,8 +23,10 @@ export async function refuseIgnoredFiles(directory: string, files: readonly stri
   const root = await realpath(directory);
   const targets = await Promise.all(files.map((file) => realpath(join(root, file))));
   const { ignored, isComplete } = await ignoredBelow(root, targets);
+  const patterns = new GitignoreFiles(root);
   const isSuspect = (path: string): boolean =>
-    pathsUpTo(root, path).some((each) => ignored.has(each)) || (!isComplete && envFile.test(basename(path)));
+    pathsUpTo(root, path).some((each) => ignored.has(each)) ||
+    (!isComplete && (envFile.test(basename(path)) || patterns.ignores(path)));
   const suspects = files.filter((file, index) => isSuspect(join(root, file)) || isSuspect(targets[index] ?? root));
   if (suspects.length > 0) {
     const names = suspects.slice(0, namesShownMax).map((file) => JSON.stringify(file));
@@ -69,8 +72,10 @@ async function ignoredByGit(directory: string): Promise<readonly string[] | null
     '--exclude-standard',
   ];
   const limits = { timeout: gitTimeoutMs, maxBuffer: treeLimits.mebibytesMax * 2 ** 20 };
+  // Git sets these for its hooks, and would take the directory for the top of that repository.
+  const env = { ...process.env, GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
   try {
-    const { stdout } = await promisify(execFile)('git', args, limits);
+    const { stdout } = await promisify(execFile)('git', args, { ...limits, env });
     return stdout.split('\0').flatMap((path) => (path === '' ? [] : resolve(directory, path)));
   } catch {
     return null;

@@ -160,6 +160,24 @@ describeIf(hasProgram('git'))('in a Git repository', () => {
     expect(await cli.stored()).toEqual({ 'a/local/é': '""', 'a/x': '""' });
   });
 
+  it.each([
+    ['in a hook', { GIT_DIR: '.git' }],
+    ['if Git is missing', { PATH: '' }],
+    ['if Git refuses the owner', { GIT_TEST_ASSUME_DIFFERENT_OWNER: '1' }],
+  ])('finds an ignored file %s', async (name, variables) => {
+    repository(name, '*.key');
+    cli.file(`${name}/config/.gitignore`, '!public.key');
+    cli.file(`${name}/config/public.key`, '');
+    const folder = dirname(cli.file(`${name}/config/private.key`, ''));
+    const before = process.env;
+    process.env = { ...before, ...variables };
+    try {
+      expect(await importPath(folder, {})).toMatchObject(ending(2, ': "private.key".'));
+    } finally {
+      process.env = before;
+    }
+  });
+
   it('finds an ignored file behind a link and in a nested repository', async () => {
     const root = repository('outer', '*.pem');
     repository('outer/inner', 'secret');
