@@ -1,4 +1,3 @@
-import { Option } from 'commander';
 import type { Command } from 'commander';
 import { whyPrefixIsOpen } from '../../../../src/shared/rules/open-prefix.js';
 import { withClient } from '../command.js';
@@ -21,7 +20,7 @@ export function addDeleteCommand(program: Command): void {
     .description('delete keys, or all keys with a prefix')
     .option('--prefix', 'treat each key as a prefix, such as shop/')
     .option('--literal', 'with --prefix: accept a prefix such as shop, which includes shop-admin/')
-    .addOption(new Option('-y, --yes', 'accepted as by other commands, but nothing is asked').hideHelp())
+    .option('-y, --yes', 'has no effect, because del asks nothing')
     .addHelpText('after', deleteHelp)
     .action(withClient<DeleteFlags>((context, ...operands) => deleteKeys(context, operands as string[])));
 }
@@ -73,9 +72,14 @@ function checkOperands(operands: readonly string[], { prefix, literal }: DeleteF
     if (operand === '') {
       throw new CommandFailure('A prefix must not be empty. Nothing was changed.', exitCodes.wrongUse);
     }
-    const reason = literal === true ? null : whyPrefixIsOpen(operand);
-    if (reason !== null) {
-      throw new CommandFailure(inLine(`${reason}, or add --literal. Nothing was changed.`), exitCodes.wrongUse);
-    }
+    refuseOpenPrefix(operand, { literal });
+  }
+}
+
+/** For a prefix that is about to be deleted. @throws CommandFailure. */
+export function refuseOpenPrefix(prefix: string, { literal }: Pick<DeleteFlags, 'literal'>): void {
+  const reason = literal === true ? null : whyPrefixIsOpen(prefix);
+  if (reason !== null) {
+    throw new CommandFailure(inLine(`${reason}, or add --literal. Nothing was changed.`), exitCodes.wrongUse);
   }
 }

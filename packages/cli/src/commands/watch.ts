@@ -2,9 +2,10 @@ import type { Command } from 'commander';
 import { runAsDaemon, withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { transactionHelp, watchHelp } from '../help/keys.js';
-import { checkedJson, decodeText, nameOf, readInput, wholeNumber } from '../input.js';
+import { checkedJson, decodeText, isObject, nameOf, readInput, wholeNumber } from '../input.js';
 import { jsonLine, textOf } from '../output/values.js';
 import { inLine, label } from '../output/escape.js';
+import { refuseOpenPrefix } from './delete.js';
 import type { Transaction, WatchEvent } from '../../../client/src/index.js';
 
 interface WatchFlags {
@@ -31,9 +32,10 @@ export function addWatchCommands(program: Command): void {
   program
     .command('txn [file]')
     .description('run a JSON transaction from a file or standard input: {"if": [...], "then": [...], "else": [...]}')
+    .option('--literal', 'accept a deletePrefix of a prefix such as shop, which includes shop-admin/')
     .addHelpText('after', transactionHelp)
     .action(
-      withClient(async ({ client, output }, file = '-') => {
+      withClient<{ readonly literal?: boolean }>(async ({ client, output, options }, file = '-') => {
         const text = decodeText(await readInput(file, transactionLimit), nameOf(file));
         const transaction = checkedJson(text, 'The transaction');
         if (!text.trimStart().startsWith('{')) {
@@ -41,6 +43,9 @@ export function addWatchCommands(program: Command): void {
             'The transaction must be an object with "if", "then" or "else".',
             exitCodes.wrongUse,
           );
+        }
+        for (const prefix of deletedPrefixesOf(JSON.parse(text))) {
+          refuseOpenPrefix(prefix, options);
         }
         const answer = await client.txn(transaction as Transaction);
         const lines = (answer.results ?? []).map(jsonLine);
@@ -50,6 +55,16 @@ export function addWatchCommands(program: Command): void {
         process.exitCode = answer.succeeded ? exitCodes.done : exitCodes.refused;
       }),
     );
+}
+
+/** Those of all branches, also of nested transactions. Other mistakes are left to the node. */
+function deletedPrefixesOf(part: unknown): string[] {
+  if (!isObject(part)) {
+    return [];
+  }
+  return part.op === 'deletePrefix' && typeof part.prefix === 'string'
+    ? [part.prefix]
+    : [part.then, part.else].flat().flatMap(deletedPrefixesOf);
 }
 
 const watch: Parameters<typeof withClient<WatchFlags>>[0] = async (context, key) => {

@@ -210,6 +210,15 @@ describe('import --prefix', () => {
   );
 });
 
+it('txn deletes a prefix that ends in a digit only with --literal', async () => {
+  await client.putMany({ 't/1/a': 1, 't/10/a': 1 });
+  const nested = '{"then": [{"op": "txn", "then": [{"op": "deletePrefix", "prefix": "t/1"}]}]}';
+  expect(await raftctl('txn', nested)).toMatchObject(failure(2, 'or add --literal'));
+  expect(await client.count('t/')).toBe(2);
+  expect(await raftctl('txn --literal', nested)).toMatchObject({ code: 0 });
+  expect(await client.count('t/')).toBe(0);
+});
+
 describe('schema', () => {
   it('attaches, enforces, prints and deletes a schema', async () => {
     const yaml = 'properties:\n  value: {type: integer}';
