@@ -175,6 +175,8 @@ function malformedRefusal(code: string | undefined): Refusal {
   switch (code) {
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return new Refusal('REQUEST_TIMEOUT', 'Send the whole request faster.');
+    case 'HPE_INVALID_EOF_STATE':
+      return new Refusal('BAD_REQUEST', 'The connection ended before the request was complete. Nothing was changed.');
     case 'HPE_HEADER_OVERFLOW':
       return new Refusal('HEADERS_TOO_LARGE', 'The request line and headers must not exceed 16 KiB.');
     default:

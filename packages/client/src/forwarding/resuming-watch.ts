@@ -134,10 +134,10 @@ export class ResumingWatch {
   }
 
   /** Only an `EventSource` gets lost history as an event. But it gets transient errors as events too, which the retries would not see. */
-  private async connect(): Promise<ResponseStream> {
+  private async connect(initialRevision = this.initialRevision): Promise<ResponseStream> {
     const { requester, call, target } = this.exchange;
     const cursor = this.isOtherCluster ? nowhere : this.cursor;
-    const revision = cursor === null ? this.initialRevision : null;
+    const revision = cursor === null ? initialRevision : null;
     const path = revision === null ? call.path : target.with('revision', revision).text;
     const open = (type: string): Promise<ResponseStream> => {
       const headers = {
@@ -150,6 +150,10 @@ export class ResumingWatch {
     try {
       return await open('*/*');
     } catch (error) {
+      // A rebuilt cluster may lack that revision, and a node of 0.8.0 the parameter. Its present keys may still be the same.
+      if (revision !== null && hasCode(error, 'INVALID_PARAMETER')) {
+        return this.connect(null);
+      }
       // A cursor that is ahead of the store is an invalid parameter.
       if (hasCode(error, 'REVISION_GONE', 'INVALID_PARAMETER') && (this.headers !== null || this.isEventSource)) {
         return open('text/event-stream');

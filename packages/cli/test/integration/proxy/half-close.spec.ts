@@ -31,6 +31,7 @@ test('half of a request is refused, and changes nothing', async () => {
   proxied = await ProxiedNode.start();
   const response = await text(open().end(requestOf('PUT /key/a', '12').slice(0, -1)));
   expect([statusesIn(response), proxied.link.sent]).toEqual([['HTTP/1.1 400'], '']);
+  expect(response).toContain('before the request was complete');
 });
 
 test.each([requestOf('POST /lock/l?wait=10m', '{"ttl": "1h"}'), requestOf('GET /watch?wait=10m')])(

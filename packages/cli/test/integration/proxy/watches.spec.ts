@@ -126,6 +126,16 @@ test.each(['application/x-ndjson', 'text/event-stream'])(
   },
 );
 
+test('unchanged initial keys continue at a node that refuses their revision', async () => {
+  proxied = await ProxiedNode.start();
+  const keys = await writeLarge(4);
+  proxied.link.edit = (chunk) => chunk.replace('&revision=', '&unknown_=');
+  void proxied.link.lose('"k03"');
+  const lines = await watch('initial=true');
+  await until(() => lines.some(({ event }) => event === 'synced' || event === 'closed'));
+  expect([keysIn(lines), proxied.link.sent.includes('&revision=4')]).toEqual([keys, true]);
+});
+
 test('a stream ends if the next node does not repeat the initial keys', async () => {
   proxied = await ProxiedNode.start();
   await writeLarge(3);
