@@ -70,12 +70,15 @@ it.each([undefined, exactJson])('a schema keeps its large integers', async (json
 it('a configuration, its published schema and its copy keep a bigint', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'large-integers-'));
   const copyFile = join(folder, 'copy.json');
-  const schema = z.object({ id: z.coerce.bigint() });
+  const schema = z.object({ id: z.coerce.string().pipe(z.coerce.bigint()) });
   await store.put('config', value);
   try {
     expect(await store.publishSchema({ key: 'config' }, schema)).toMatchObject({ violations: [] });
     expect(await storedConfig({ ...server.options(), key: 'config', schema, copyFile })()).toEqual(value);
     expect(readFileSync(copyFile, 'utf8')).toBe(`{"id":${id}}`);
+    // JavaScript prints these digits for another integer, so they are read as a number.
+    await store.put('config', { id: 1234567890123456800n });
+    expect(await storedConfig({ ...server.options(), key: 'config', schema })()).toEqual({ id: 1234567890123456800n });
   } finally {
     rmSync(folder, { recursive: true });
   }
