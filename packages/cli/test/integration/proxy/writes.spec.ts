@@ -143,8 +143,9 @@ test('an abandoned request with a lease leaves the grant that the lease already 
   const request = proxied.begin('POST /lock/l', { body });
   await link.lose('"fence"', () => (link.isDown = true));
   request.destroy();
-  await proxy.server.stop();
+  await proxied.call('GET /livez');
   link.isDown = false;
+  await proxied.call('GET /lock/l');
   // A closing client finishes its cancellations.
   await proxy.client.close();
   expect(await proxied.direct('GET /lock/l')).toMatchObject({ fence });
