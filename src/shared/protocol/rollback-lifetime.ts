@@ -3,7 +3,7 @@ import type { MarkedPage, PastChange } from './answers.js';
 /** The calls of the client that {@link mayHaveBeenExpiring} makes. */
 export interface PastReader {
   request(method: 'GET', path: string): Promise<unknown>;
-  history(key: string): AsyncIterable<Pick<PastChange, 'revision' | 'type'>>;
+  history(key: string): AsyncIterable<Pick<PastChange, 'revision' | 'type' | 'reason'>>;
 }
 
 interface Refusal {
@@ -14,8 +14,8 @@ interface Refusal {
 /**
  * Whether a key may have had a lease or a TTL when it got a version, so that writing that value again would make it permanent.
  *
- * Only a listing of the shared history tells. For a lasting version beyond it, or a token that may not list, the version counts as
- * permanent unless the key has been deleted since.
+ * Only a listing of the shared history tells. A lasting version beyond it counts as permanent unless the key has expired since, because
+ * documents are rolled back that way after a deletion. For a token that may not list, any deletion since is a doubt.
  *
  * @param revision - Of the write, as the key's history has it.
  */
@@ -26,24 +26,27 @@ export async function mayHaveBeenExpiring(store: PastReader, key: string, revisi
   }
   for await (const change of store.history(key)) {
     if (change.revision <= revision || change.type === 'delete') {
-      return change.revision > revision;
+      return change.revision > revision && (listed === null || change.reason !== 'deleted');
     }
   }
   return false;
 }
 
-/** The first key with this prefix at the revision, or else at the oldest one of the history. */
+/** The first key with this prefix at the revision, or else at the oldest one of the history. Null if the token may not list. */
 async function listedAt(
   store: PastReader,
   prefix: string,
   revision: number,
-): Promise<MarkedPage['items'][number] | undefined> {
+): Promise<MarkedPage['items'][number] | null | undefined> {
   const path = `/key?prefix=${encodeURIComponent(prefix)}&revision=${revision}&limit=1&keysOnly=true&markExpiring=true`;
   try {
     return ((await store.request('GET', path)) as MarkedPage).items[0];
   } catch (error) {
     const { code, details: { oldest = 0 } = {} } = error as Refusal;
-    if (code === 'REVISION_GONE' || code === 'FORBIDDEN') {
+    if (code === 'FORBIDDEN') {
+      return null;
+    }
+    if (code === 'REVISION_GONE') {
       return oldest > revision ? listedAt(store, prefix, oldest) : undefined;
     }
     throw error;

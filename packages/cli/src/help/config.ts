@@ -95,8 +95,8 @@ One key:
 
   A key that has a TTL or lease keeps it. If the value had one and the key has none now, the
   rollback needs --yes or an answer at a terminal, because the value would never expire. So does
-  the value of a since deleted key if raftctl cannot tell: because the revision has left the shared
-  history, or the token may not list the key as a prefix.
+  a version beyond the shared history if the key has expired since, and the value of a since
+  deleted key if the token may not list the key as a prefix.
 
   ${sharedRules}
 
