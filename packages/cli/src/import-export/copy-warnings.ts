@@ -1,3 +1,4 @@
+import { sourcePages } from '../../../client/src/copying/copy-keys.js';
 import { destinationOf } from '../../../client/src/copying/copy-request.js';
 import type { CopyRequest, Item, RaftdbClient } from '../../../client/src/index.js';
 import { isWrongSite } from '../../../client/src/requests/verdict.js';
@@ -11,7 +12,6 @@ const reveals =
   'the source is concealed and the destination is not, so diffs will show its values. First attach a schema with writeOnly by `raftctl schema set`.';
 
 const read = { level: 'consistent' } as const;
-const scanPageKeys = 5000;
 
 /** Finds the side effects of a `cp` or `mv` before it writes. Each kind is reported once, however many keys it affects. */
 export async function warnOfSideEffects(client: RaftdbClient, request: CopyRequest, doubts: Doubts): Promise<void> {
@@ -48,17 +48,13 @@ function schemasOf(client: RaftdbClient): Promise<KeySchemas> {
   });
 }
 
-/** Reads the current state, because a listing at a revision shows neither leases nor TTLs. */
-async function* sourcesOf(client: RaftdbClient, { from, prefix }: CopyRequest): AsyncGenerator<Item, void> {
-  if (prefix !== true) {
-    const item = await client.getItem(from, read);
+async function* sourcesOf(client: RaftdbClient, request: CopyRequest): AsyncGenerator<Item, void> {
+  if (request.prefix !== true) {
+    const item = await client.getItem(request.from, read);
     yield* item === undefined ? [] : [item];
     return;
   }
-  let after: string | undefined;
-  do {
-    const page = await client.page(from, { ...read, after, keysOnly: true, pageSize: scanPageKeys });
-    yield* page.items;
-    after = page.next ?? undefined;
-  } while (after !== undefined);
+  for await (const items of sourcePages(client, request)) {
+    yield* items;
+  }
 }

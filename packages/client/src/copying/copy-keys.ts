@@ -1,3 +1,4 @@
+import type { Item } from '../../../../src/shared/protocol/answers.js';
 import { requireDeletable } from '../check-options.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { Reader } from '../reader.js';
@@ -81,17 +82,27 @@ async function checkFolder(store: Reader, request: CopyRequest): Promise<number>
   if (total > keysMaxOf(request) && request.inSteps !== true) {
     throw tooLarge(request, `has ${total} keys, and the limit is ${keysMaxOf(request)}`);
   }
-  let after: string | undefined;
-  do {
-    const page = await store.page(from, { ...options, after, keysOnly: true, pageSize: scanPageKeys });
-    page.items.forEach((item) => destinationOf(item, request));
-    after = page.next ?? undefined;
-  } while (after !== undefined);
+  for await (const items of sourcePages(store, request)) {
+    items.forEach((item) => destinationOf(item, request));
+  }
   const ownKeys = from.startsWith(to) ? total : 0;
   if (request.overwrite !== true && (await store.count(to, options)) > ownKeys) {
     throw new CopyError('exists', `The destination ${JSON.stringify(to)} already has keys.`);
   }
   return total;
+}
+
+/** The keys of the source folder without their values. Each page is current, because a listing at a revision shows neither leases nor TTLs. */
+export async function* sourcePages(
+  store: Reader,
+  { from, signal }: CopyRequest,
+): AsyncGenerator<readonly Item[], void> {
+  let after: string | undefined;
+  do {
+    const page = await store.page(from, { level: 'consistent', signal, after, keysOnly: true, pageSize: scanPageKeys });
+    yield page.items;
+    after = page.next ?? undefined;
+  } while (after !== undefined);
 }
 
 /** Yields the totals after each step. */
