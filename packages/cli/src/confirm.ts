@@ -21,10 +21,14 @@ export class Doubts implements Pick<Output, 'note'> {
     this.context.output.note(warning);
   }
 
+  get needAnswer(): boolean {
+    const { yes, dryRun } = this.context.options;
+    return this.hasAny && yes !== true && dryRun !== true;
+  }
+
   /** Call it before the first write. @throws as {@link confirm} does. */
   async settle(): Promise<void> {
-    const { yes, dryRun } = this.context.options;
-    if (this.hasAny && yes !== true && dryRun !== true) {
+    if (this.needAnswer) {
       await confirm('Nothing is written unless you accept the warnings above.');
     }
   }

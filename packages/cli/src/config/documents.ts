@@ -49,7 +49,7 @@ export async function applyFiles(context: Context<ApplyFlags>, key: string, path
         context.output,
       );
     }
-    if (diff(versions, { concealed: true }).length > 0) {
+    if (doubts.needAnswer && diff(versions, { concealed: true }).length > 0) {
       await doubts.settle();
     }
   };
