@@ -94,15 +94,20 @@ export function textDecoder(
 
 /** Validates JSON and keeps its text. @throws CommandFailure */
 export function checkedJson(text: string, name: string): unknown {
+  parsedJson(text, name);
+  return rawJson(text.trim());
+}
+
+/** For a look at the structure: large numbers are rounded. @throws CommandFailure */
+export function parsedJson(text: string, name: string): unknown {
   try {
-    JSON.parse(text);
+    return JSON.parse(text);
   } catch (error) {
     const remedy = text.includes('\0')
       ? 'It contains a NUL character. Save it as UTF-8.'
       : 'Use double quotes, and no comments or trailing commas.';
     throw new CommandFailure(`${name} is not JSON${placeOfJsonError(error, text)}. ${remedy}`, exitCodes.wrongUse);
   }
-  return rawJson(text.trim());
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

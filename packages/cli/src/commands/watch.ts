@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
+import { rawJson } from '../../../client/src/exact-json.js';
 import { runAsDaemon, withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { transactionHelp, watchHelp } from '../help/keys.js';
-import { checkedJson, decodeText, isObject, nameOf, readInput, wholeNumber } from '../input.js';
+import { decodeText, isObject, nameOf, parsedJson, readInput, wholeNumber } from '../input.js';
 import { jsonLine, textOf } from '../output/values.js';
 import { inLine, label } from '../output/escape.js';
 import { refuseOpenPrefix } from './delete.js';
@@ -37,17 +38,17 @@ export function addWatchCommands(program: Command): void {
     .action(
       withClient<{ readonly literal?: boolean }>(async ({ client, output, options }, file = '-') => {
         const text = decodeText(await readInput(file, transactionLimit), nameOf(file));
-        const transaction = checkedJson(text, 'The transaction');
-        if (!text.trimStart().startsWith('{')) {
+        const parsed = parsedJson(text, 'The transaction');
+        if (!isObject(parsed)) {
           throw new CommandFailure(
             'The transaction must be an object with "if", "then" or "else".',
             exitCodes.wrongUse,
           );
         }
-        for (const prefix of deletedPrefixesOf(JSON.parse(text))) {
+        for (const prefix of deletedPrefixesOf(parsed)) {
           refuseOpenPrefix(prefix, options);
         }
-        const answer = await client.txn(transaction as Transaction);
+        const answer = await client.txn(rawJson(text.trim()) as Transaction);
         const lines = (answer.results ?? []).map(jsonLine);
         await output.result(answer, () =>
           [answer.succeeded ? 'all conditions held' : 'a condition failed', ...lines].join('\n'),
