@@ -25,11 +25,12 @@ export function followingTokenFile(options: ClientOptions, file: string): Client
     new Endpoints({ ...options, token }, systemRuntime).urls.map(({ href }) => href).join();
   const endpoints = urlsWith(options.token);
   let wasFilled = options.token !== undefined;
+  const wouldTravelInClear = !wasFilled && endpoints !== urlsWith('any');
   const token = async (): Promise<string> => {
     const text = decodeSettings(await read(), name);
     // A file that is emptied later is being rewritten, and its former token stays in use.
     wasFilled ||= text.trim() !== '';
-    if (wasFilled && endpoints !== urlsWith(text)) {
+    if (wasFilled && wouldTravelInClear) {
       throw new Error(
         `${name} was empty at the start, and its token would travel in clear text. Restart raftctl to use HTTPS, or write the endpoints with http://`,
       );
