@@ -13,8 +13,8 @@ const gitTimeoutMs = 30_000;
 const envFile = /^\.env(?:\.(?!(?:example|sample|template)$).*)?$/s;
 
 /**
- * What Git ignores is often secret. Where Git cannot tell, `.env` files and those that a `.gitignore` names are suspected. Skipping them instead would leave their
- * keys stale, or prune them.
+ * What Git ignores is often secret. Where Git cannot tell, `.env` files and those that a `.gitignore` names are suspected.
+ * Skipping them instead would leave their keys stale, or prune them.
  *
  * @param files - Paths relative to the directory.
  * @throws CommandFailure if any file is such a one, or links to one.
@@ -27,7 +27,9 @@ export async function refuseIgnoredFiles(directory: string, files: readonly stri
   const isSuspect = (path: string): boolean =>
     pathsUpTo(root, path).some((each) => ignored.has(each)) ||
     (!isComplete && (envFile.test(basename(path)) || patterns.ignores(path)));
-  const suspects = files.filter((file, index) => isSuspect(join(root, file)) || isSuspect(targets[index] ?? root));
+  const suspects = files.filter((file, index) =>
+    new Set([join(root, file), targets[index] ?? root]).values().some(isSuspect),
+  );
   if (suspects.length > 0) {
     const names = suspects.slice(0, namesShownMax).map((file) => JSON.stringify(file));
     throw new CommandFailure(
