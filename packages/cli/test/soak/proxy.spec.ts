@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, it } from '@jest/globals';
+import { MIB } from '../../../../src/platform/config/values/setting-row.js';
 import { at } from '../../../../src/shared/lib/assert.js';
 import { Random } from '../../../../src/shared/lib/random.js';
 import { eventually, until } from '../../../../test/support/eventually.js';
@@ -21,7 +22,6 @@ interface Line {
   readonly changes?: readonly { readonly key: string; readonly value: unknown }[];
 }
 
-const MIB = 1024 * 1024;
 const rounds = Number(process.env.SOAK_ROUNDS ?? 12);
 const largeKeys = Array.from({ length: 10 }, (_, number) => `app/large/${number}`);
 

@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import type { Random } from '../../../../src/shared/lib/random.js';
+import { shuffled } from '../../../../test/support/draw.js';
 
 const head = (line: string, ...headers: string[]): string =>
   [`${line} HTTP/1.1`, 'Host: localhost', ...headers, '', ''].join('\r\n');
@@ -45,14 +46,10 @@ const manners: readonly ((socket: Socket, random: Random) => void)[] = [
 /** Opens a connection for each request in each manner, several times. */
 export function startBadCallers(path: string, copies: number, random: Random): Socket[] {
   const all = requests.flatMap((request) => manners.map((manner) => ({ request, manner })));
-  return Array.from({ length: copies }, () => all)
-    .flat()
-    .map((caller) => ({ ...caller, place: random.fraction() }))
-    .sort((left, right) => left.place - right.place)
-    .map(({ request, manner }) => {
-      const socket = connect({ path, allowHalfOpen: true }).on('error', () => undefined);
-      socket.write(request);
-      manner(socket, random);
-      return socket;
-    });
+  return shuffled(random, Array.from({ length: copies }, () => all).flat()).map(({ request, manner }) => {
+    const socket = connect({ path, allowHalfOpen: true }).on('error', () => undefined);
+    socket.write(request);
+    manner(socket, random);
+    return socket;
+  });
 }

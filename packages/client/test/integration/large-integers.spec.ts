@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { z } from 'zod';
+import { temporaryFolder } from '../../../../test/support/temporary-folder.js';
 import { exactJson, rawJson } from '../../src/index.js';
 import { storedConfig } from '../../src/nestjs/index.js';
 import { connect } from '../support/clients.js';
@@ -68,20 +68,15 @@ it.each([undefined, exactJson])('a schema keeps its large integers', async (json
 });
 
 it('a configuration, its published schema and its copy keep a bigint', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'large-integers-'));
-  const copyFile = join(folder, 'copy.json');
+  const copyFile = join(temporaryFolder(), 'copy.json');
   const schema = z.object({ id: z.coerce.string().pipe(z.coerce.bigint()) });
   await store.put('config', value);
-  try {
-    expect(await store.publishSchema({ key: 'config' }, schema)).toMatchObject({ violations: [] });
-    expect(await storedConfig({ ...server.options(), key: 'config', schema, copyFile })()).toEqual(value);
-    expect(readFileSync(copyFile, 'utf8')).toBe(`{"id":${id}}`);
-    // JavaScript prints these digits for another integer, so they are read as a number.
-    await store.put('config', { id: 1234567890123456800n });
-    expect(await storedConfig({ ...server.options(), key: 'config', schema })()).toEqual({ id: 1234567890123456800n });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  expect(await store.publishSchema({ key: 'config' }, schema)).toMatchObject({ violations: [] });
+  expect(await storedConfig({ ...server.options(), key: 'config', schema, copyFile })()).toEqual(value);
+  expect(readFileSync(copyFile, 'utf8')).toBe(`{"id":${id}}`);
+  // JavaScript prints these digits for another integer, so they are read as a number.
+  await store.put('config', { id: 1234567890123456800n });
+  expect(await storedConfig({ ...server.options(), key: 'config', schema })()).toEqual({ id: 1234567890123456800n });
 });
 
 it('the option json: JSON rounds instead', async () => {
