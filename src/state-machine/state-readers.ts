@@ -31,5 +31,5 @@ export interface SettledState extends LaggingState {
   readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list'>;
 }
 
-type KeyQuery = 'oldestRevision' | 'get' | 'lifetimeOf' | 'current' | 'historyReader';
+type KeyQuery = 'horizonAfter' | 'get' | 'lifetimeOf' | 'current' | 'historyReader';
 type LeasedKeyQuery = 'leasedKeys' | 'leaseKeyCount' | 'leaseKeyLookups';

@@ -41,7 +41,14 @@ export const problemSchema = z
     violation: violationSchema.optional(),
     value: z.int().optional().meta({ description: 'With `OUT_OF_RANGE`: the current value of the key.' }),
     revision: z.int().optional().meta({ description: 'With `REVISION_GONE`: the current revision.' }),
-    oldest: z.int().optional().meta({ description: 'With `REVISION_GONE`: the oldest readable revision.' }),
+    oldest: z
+      .int()
+      .optional()
+      .meta({ description: 'With `REVISION_GONE`: the oldest revision at which the request can succeed.' }),
+    erasedKey: z
+      .string()
+      .optional()
+      .meta({ description: 'With `REVISION_GONE`: the erased key, if that is the cause.' }),
     checks: z
       .array(z.object({ name: z.string(), ok: z.boolean(), detail: z.string() }))
       .optional()

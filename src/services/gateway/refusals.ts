@@ -1,6 +1,6 @@
 import { sizeText } from '../../shared/lib/size-text.js';
 import { handleResult, keysPerLeaseMax } from '../../state-machine/index.js';
-import type { CommandResult, ResultHandlers, KeyValueStore } from '../../state-machine/index.js';
+import type { CommandResult, Horizon, ResultHandlers } from '../../state-machine/index.js';
 import { accessProblem } from '../auth/access.js';
 import type { Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
@@ -68,9 +68,16 @@ export function leaseNotFound(): Problem {
   );
 }
 
-/** The refusal of a revision before the history. @param advice - What to do, a sentence. */
-export function revisionGone(store: Pick<KeyValueStore, 'revision' | 'read'>, advice: string): Problem {
-  const [revision, oldest] = [store.revision(), store.read().keyspace.oldestRevision];
-  const detail = `The history of the store begins at revision ${oldest}. ${advice}`;
-  return new Problem('REVISION_GONE', detail, { members: { revision, oldest } });
+/**
+ * The refusal of a revision before a horizon.
+ *
+ * @param advice - What to do, a sentence. Without it, the refusal names the setting if the history is too short.
+ */
+export function revisionGone(revision: number, { oldest, erasedKey }: Horizon, advice?: string): Problem {
+  const detail =
+    erasedKey === undefined
+      ? `The history of the store begins at revision ${oldest}. ${advice ?? 'history-bytes-max sets how much is kept.'}`
+      : `The key ${JSON.stringify(erasedKey)} was erased, and is unknown before revision ${oldest}. ` +
+        (advice ?? 'Read a later revision, or other keys.');
+  return new Problem('REVISION_GONE', detail, { members: { revision, oldest, ...(erasedKey && { erasedKey }) } });
 }

@@ -22,6 +22,7 @@ export class EraseService {
       { command: { kind: 'erase', key }, idempotency },
       {
         // The index may be that of a later erase, which includes this one.
+        erased: ({ revision, isKnown }) => ({ oldest: revision, index: this.store.erasedIndex, known: isKnown }),
         written: ({ revision }) => ({ oldest: revision, index: this.store.erasedIndex }),
         restoreInProgress: refuseWith(restoreInProgress),
       },

@@ -11,8 +11,8 @@ import type {
   Increment,
   IncrementRefusal,
   KeyChanges,
+  KeyScope,
   Lifetime,
-  RequiredPermission,
   PastView,
   PutCommand,
   RangeRequest,
@@ -105,7 +105,7 @@ export class KeyService {
     render: Render<StoredValue | undefined, T>,
   ): Promise<T> {
     await this.barrier.wait(context, at.freshness);
-    const view = this.view(context, { access: 'read', key }, at);
+    const view = this.view(context, { key }, at);
     return render(this.valueAt(key, at), view);
   }
 
@@ -129,7 +129,7 @@ export class KeyService {
     render: (page: RangeResult | FolderResult, view: ListView) => T,
   ): Promise<T> {
     return this.barrier.scan(context, at.freshness, () => {
-      const view = this.view(context, { access: 'read', prefix: range.prefix }, at);
+      const view = this.view(context, { prefix: range.prefix, after: range.after, delimiter }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       const past = this.store.read().keyspace.historyReader.at(view.revision);
       const found = delimiter === '' ? this.keysAt(at).list(page) : past.folder({ ...page, delimiter });
@@ -139,7 +139,7 @@ export class KeyService {
 
   count(context: RequestContext, prefix: string, at: ReadAt): Promise<Count> {
     return this.barrier.scan(context, at.freshness, () => {
-      const { revision } = this.view(context, { access: 'read', prefix }, at);
+      const { revision } = this.view(context, { prefix }, at);
       return { count: this.keysAt(at).count(prefix), revision };
     });
   }
@@ -151,7 +151,7 @@ export class KeyService {
     freshness: Freshness,
   ): Promise<DeletionPage> {
     return this.barrier.scan(context, freshness, () => {
-      const { revision } = this.view(context, { access: 'read', prefix: range.prefix }, { revision: null });
+      const { revision } = this.view(context, { prefix: range.prefix }, { revision: null });
       const page = this.store.read().keyspace.historyReader.deletions(range);
       const deletions = page.deletions.map(({ timeMs, tokenName, ...deletion }) => ({
         ...deletion,
@@ -170,7 +170,7 @@ export class KeyService {
     render: Render<KeyChanges, T>,
   ): Promise<T> {
     return this.barrier.scan(context, freshness, () => {
-      const view = this.view(context, { access: 'read', key }, { revision: null });
+      const view = this.view(context, { key }, { revision: null });
       return render(
         this.store.read().keyspace.historyReader.changes(key, { before, limit, bytesMax: pageBytesMax }),
         view,
@@ -218,7 +218,7 @@ export class KeyService {
       );
     }
     try {
-      const view = this.view(caller, { access: 'read', key: read.key }, read);
+      const view = this.view(caller, { key: read.key }, read);
       return { stored: this.valueAt(read.key, read), view };
     } catch (error) {
       if (error instanceof Problem) {
@@ -229,13 +229,20 @@ export class KeyService {
   }
 
   /** Call it in the turn in which the store is read. @throws Problem UNAUTHENTICATED, FORBIDDEN, REVISION_GONE. */
-  private view(caller: Caller, permission: RequiredPermission, { revision }: Pick<ReadAt, 'revision'>): StoreView {
-    this.access.require(caller, [permission]);
+  private view(
+    caller: Caller,
+    scope: Exclude<KeyScope, { covers: unknown }>,
+    { revision }: Pick<ReadAt, 'revision'>,
+  ): StoreView {
+    this.access.require(caller, [
+      'key' in scope ? { access: 'read', key: scope.key } : { access: 'read', prefix: scope.prefix },
+    ]);
     if (revision === null) {
       return { revision: this.store.revision(), lifetimeOf: this.currentLifetime };
     }
-    if (revision < this.store.read().keyspace.oldestRevision) {
-      throw revisionGone(this.store, 'history-bytes-max sets how much is kept.');
+    const horizon = this.store.read().keyspace.horizonAfter(revision, scope);
+    if (horizon !== null) {
+      throw revisionGone(this.store.revision(), horizon);
     }
     return { revision, lifetimeOf: () => null };
   }

@@ -81,15 +81,16 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
 
   /** @throws Problem, ConsensusError. */
   async admit(context: RequestContext, request: WatchRequest): Promise<AdmittedWatch> {
-    const begin = await this.begin.find(context, request);
+    await this.begin.reach(context, request);
     const permissions = permissionsOfWatch(request);
     this.access.require(context, permissions);
+    const begin = this.begin.find(request);
     context.timeline?.enter('idle');
     return {
       hub: this.hub,
       begin,
       holders: this.store,
-      whenGone: () => this.begin.gone(),
+      whenGone: () => this.begin.gone(request.subscription),
       onRefused: (end) =>
         this.revocationMonitor.add(context, permissions, (refusal) => {
           end(accessProblem(refusal, context.client));

@@ -57,10 +57,15 @@ export interface Incremented extends Written {
 }
 
 export interface Erased {
-  /** The oldest revision that can still be read, for any key. */
+  /** The oldest revision at which this key can be read. */
   readonly oldest: number;
   /** A member has removed the values from its storage once its `erasedIndex` has reached this. */
   readonly index: number;
+  /**
+   * Whether the key exists, has a change in the history or a lasting version, or was erased within the history. If not, check its
+   * spelling; the members clean their storage either way. Missing below feature level 10.
+   */
+  readonly known?: boolean;
 }
 
 export interface Deleted extends Written {

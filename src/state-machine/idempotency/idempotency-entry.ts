@@ -32,6 +32,8 @@ export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntr
       return hasher.number(result.operation).finish();
     case 'leased':
       return hasher.number(result.lease).number(result.ttlMs).finish();
+    case 'erased':
+      return hasher.number(result.isKnown ? 1 : 0).finish();
     case 'batch':
       return hasher.raw(result.results, 0, result.results.length).finish();
     case 'transaction': {

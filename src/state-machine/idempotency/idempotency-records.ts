@@ -16,6 +16,7 @@ import type { IdempotencyEntry } from './idempotency-entry.js';
  *   incremented       value i53
  *   outOfRange        operation u8, value i53
  *   notAnInteger      operation u8
+ *   erased            isKnown u8
  */
 
 const kindBytes = {
@@ -28,6 +29,7 @@ const kindBytes = {
   incremented: 7,
   outOfRange: 8,
   notAnInteger: 9,
+  erased: 10,
 } as const;
 
 export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result }: IdempotencyEntry): void {
@@ -56,6 +58,9 @@ export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result
       break;
     case 'leased':
       page.u53(result.lease).u53(result.ttlMs);
+      break;
+    case 'erased':
+      page.u8(result.isKnown ? 1 : 0);
       break;
     case 'batch':
       page.block(result.results);
@@ -100,6 +105,8 @@ function readResult(page: ByteReader, revisionMax: number): RememberedResult {
       return { kind: 'notAnInteger', revision, operation: page.u8() };
     case kindBytes.leased:
       return { kind: 'leased', revision, lease: page.u53(), ttlMs: page.u53() };
+    case kindBytes.erased:
+      return { kind: 'erased', revision, isKnown: page.flag() };
     case kindBytes.batch:
       return { kind: 'batch', revision, results: page.block().slice() };
     case kindBytes.transaction: {

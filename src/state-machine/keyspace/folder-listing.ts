@@ -93,7 +93,7 @@ function* candidates({ sources, get }: ListedKeys, request: FolderRequest): Gene
 }
 
 /** Null if no form can follow `after`. */
-function firstForm(request: FolderRequest): string | null {
+export function firstForm(request: Pick<FolderRequest, 'prefix' | 'after' | 'delimiter'>): string | null {
   const after = request.after ?? '';
   const [prefixForm, afterForm] = [toOrderedForm(request.prefix), toOrderedForm(after)];
   if (afterForm < prefixForm) {
@@ -121,7 +121,7 @@ function entryBytes(
   return textBytes(folder ?? key) + (folder !== null || keysOnly === true ? 0 : jsonLength(stored));
 }
 
-function folderOf(key: string, { prefix, delimiter }: FolderRequest): string | null {
+function folderOf(key: string, { prefix, delimiter }: Pick<FolderRequest, 'prefix' | 'delimiter'>): string | null {
   const index = key.indexOf(delimiter, prefix.length);
   return index === -1 ? null : key.slice(0, index + delimiter.length);
 }

@@ -2,8 +2,7 @@ import type { DeletionReason, KeyChange, KeyChanges, RangeRequest, StoredValue }
 import { jsonLength } from '../json/value-json.js';
 import { deletionReasonOf, isDeletion, keyAt, kindAt, readChange, revisionAt } from './history/change-format.js';
 import type { ChangeHead } from './history/change-format.js';
-import type { Place } from './history/change-memory.js';
-import { storedOf } from './history/history.js';
+import type { ChangeAddress, Place } from './history/change-memory.js';
 import type { History } from './history/history.js';
 import { rangeOf } from './key-view.js';
 import { PastView } from './past-view.js';
@@ -24,10 +23,17 @@ export class FollowedChange {
 
   constructor(
     private readonly historyReader: HistoryReader,
+    private readonly history: History,
     private readonly position: Place,
   ) {
     this.revision = revisionAt(position.view, position.offset);
     this.key = keyAt(position, position.offset);
+  }
+
+  /** Whether an erase has made the change unknown, or its {@link former} value if that is wanted too. */
+  isErased(withFormer: boolean): boolean {
+    const oldest = this.history.oldestOf(this.key);
+    return withFormer ? this.revision <= oldest : this.revision < oldest;
   }
 
   /** The value after the change; null if the key was deleted. */
@@ -44,11 +50,13 @@ export class FollowedChange {
 
   /** The value before the change; null if the key was created. */
   get former(): StoredValue | null {
-    return storedOf(readChange(this.position, this.position.offset, { revision: Infinity, level: Infinity }));
+    return this.history.formerOf(
+      readChange(this.position, this.position.offset, { revision: Infinity, level: Infinity }),
+    );
   }
 }
 
-/** Reads keys at earlier revisions. All revisions must be at least `History.oldest`. */
+/** Reads keys at earlier revisions. Callers must first ask `Keyspace.horizonAfter` whether those can be read. */
 export class HistoryReader {
   constructor(
     private readonly keys: VersionedMap,
@@ -58,6 +66,13 @@ export class HistoryReader {
 
   at(revision: number): PastView {
     return new PastView(this.keys, this.history, revision);
+  }
+
+  /** The newest change of a key, whether that exists or not; 0 if it was dropped. */
+  newestOf(key: string): ChangeAddress {
+    const form = toOrderedForm(key);
+    const slot = this.keys.slotOf(form);
+    return slot === undefined ? this.history.deletionOf(form) : this.history.newestOf(slot);
   }
 
   /** When and by whom an existing key was changed in `revision`; null if the history does not have that change. */
@@ -70,7 +85,7 @@ export class HistoryReader {
   }
 
   /**
-   * The changes of a key, including its lasting versions, newest first.
+   * The changes of a key, including its lasting versions, newest first. Those of an erased key end with the last one before the erase.
    *
    * @param page - `before` selects only changes before that revision; null selects all.
    */
@@ -91,8 +106,8 @@ export class HistoryReader {
   }
 
   /**
-   * A page of the permanent keys that were deleted and not created again. Expiring keys count towards the limit, which
-   * bounds the work.
+   * A page of the permanent keys that were deleted and not created again, unless their last value was erased. Omitted keys count
+   * towards the limit, which bounds the work.
    */
   deletions(page: Pick<RangeRequest, 'prefix' | 'after' | 'limit'>): { deletions: KeyDeletion[]; next: string | null } {
     const { history } = this;
@@ -100,7 +115,7 @@ export class HistoryReader {
     let visited = 0;
     for (const [, address] of history.deletionsIn(rangeOf(page))) {
       const { key, former, revision, timeMs, tokenName } = history.read(address);
-      if (isForGood(former?.extra ?? null)) {
+      if (isForGood(former?.extra ?? null) && !history.isFormerErased({ key, revision })) {
         deletions.push({ key, revision, timeMs: history.wallClockOffsets.timeOfDay({ revision, timeMs }), tokenName });
       }
       visited += 1;
@@ -114,7 +129,7 @@ export class HistoryReader {
   /** The changes after a revision, oldest first, omitting the first `skipped`. Valid only until the store changes. */
   *changesAfter(revision: number, skipped: number): Generator<FollowedChange, void> {
     for (const position of this.history.changesAfter(revision, skipped)) {
-      yield new FollowedChange(this, position);
+      yield new FollowedChange(this, this.history, position);
     }
   }
 
@@ -130,13 +145,14 @@ export class HistoryReader {
 
   private *changesInHistory(key: string, before: number | null): Generator<KeyChange, void> {
     const { history, keys } = this;
-    const form = toOrderedForm(key);
-    const slot = keys.slotOf(form);
-    let address = slot === undefined ? history.deletionOf(form) : history.newestOf(slot);
-    let stored = slot === undefined ? null : keys.readSlot(slot);
+    if (before !== null && history.isFormerErased({ key, revision: before })) {
+      return;
+    }
+    let address = this.newestOf(key);
+    let stored = keys.get(key) ?? null;
     if (before !== null && address !== 0 && history.revisionOf(address) >= before) {
       address = history.firstAfter(before - 1, address);
-      stored = storedOf(history.read(address));
+      stored = history.formerOf(history.read(address));
       address = history.previousOf(address);
     }
     while (address !== 0) {
@@ -149,7 +165,10 @@ export class HistoryReader {
         timeMs: history.wallClockOffsets.timeOfDay({ revision, timeMs }),
         tokenName,
       };
-      stored = storedOf(change);
+      if (history.isFormerErased(change)) {
+        return;
+      }
+      stored = history.formerOf(change);
       address = history.previousOf(address);
     }
     if (stored !== null && (before === null || stored.modRevision < before)) {

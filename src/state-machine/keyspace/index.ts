@@ -8,6 +8,7 @@ export { directDeletionsMax } from './mutation.js';
 export type { Mutation, Prefetched } from './mutation.js';
 export type { PastView } from './past-view.js';
 export type { FollowedChange } from './history-reader.js';
+export type { Horizon, KeyScope } from './horizon.js';
 export type { PendingView } from './pending-view.js';
 export { keyCost, recordCost, writesExtra, writtenCost } from './records/key-cost.js';
 export { isForGood, RecordReader } from './records/key-record.js';

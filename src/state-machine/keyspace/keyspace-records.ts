@@ -1,9 +1,10 @@
 import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
-import { historyLevel, versionsLevel } from '../commands/levels.js';
+import { historyLevel, keyEraseLevel, versionsLevel } from '../commands/levels.js';
 import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { changeAt, readChange } from './history/change-format.js';
 import type { Place } from './history/change-memory.js';
+import { readErasedKey } from './history/erased-keys.js';
 import type { FrozenHistory } from './history/history.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
 import { toOrderedForm } from './records/key-order.js';
@@ -19,15 +20,17 @@ import { readVersion } from './versions/version.js';
  *   history   bytesMax u53, oldest revision u53, number of changes u53, number of clocks u32, and for each sinceRevision u53 and
  *             epochMs u53
  *   change    see change-format.ts; oldest first
+ *   erased    see erased-keys.ts; after the history
  *   version   see version.ts; after the schemas, which name the tracked keys
  */
 
 export interface FrozenKeyspace {
   readonly keyCount: number;
   readonly keys: SnapshotRecords;
-  /** Both are empty below `historyLevel`. */
+  /** These three are empty below `historyLevel`. */
   readonly history: SnapshotRecords;
   readonly changes: SnapshotRecords;
+  readonly erasedKeys: SnapshotRecords;
   readonly versions: SnapshotRecords;
   /** Lets the keyspace reuse the memory of replaced records and dropped changes. */
   readonly release: () => void;
@@ -43,6 +46,7 @@ export function freezeKeyspace(
     keys: keyRecords(keys),
     history: { items: history === null ? [] : [history], write: writeHistory },
     changes: { items: history?.changes ?? [], write: writeChange },
+    erasedKeys: history?.erased ?? { items: [], write: () => undefined },
     versions,
     release: () => {
       keys.release();
@@ -111,6 +115,14 @@ export class KeyspaceLoader {
       history.addRead(change, records.slotOf(form), record ?? key);
       offset = end;
     }
+  }
+
+  loadErasedKey(page: ByteReader): void {
+    const { level, revision } = this.header;
+    requireIntact(level >= keyEraseLevel && this.progress !== null, 'an erased key is out of place');
+    const erased = readErasedKey(page);
+    requireIntact(erased.oldest <= erased.erasedAt && erased.erasedAt <= revision, 'an erase is of the future');
+    this.parts.history.erased.set(erased);
   }
 
   /** Unlike `Keyspace.trackVersions`, it adds no versions. */

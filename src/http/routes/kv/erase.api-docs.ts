@@ -13,10 +13,18 @@ import { ApiPath } from './key.api-docs.js';
 
 const erasedSchema = z
   .object({
-    oldest: z.int().meta({ description: 'The oldest revision that can still be read, for any key.' }),
+    oldest: z.int().meta({ description: 'The oldest revision at which this key can be read.' }),
     index: z.int().meta({ description: 'A member has finished once its `erasedIndex` has reached this.' }),
+    known: z
+      .boolean()
+      .optional()
+      .meta({
+        description:
+          'Whether the key exists, has a change in the history or a lasting version, or was erased within the history. ' +
+          'The members clean their storage either way. Missing below feature level 10.',
+      }),
   })
-  .meta({ id: 'EraseResult', examples: [{ oldest: 812, index: 4711 }] });
+  .meta({ id: 'EraseResult', examples: [{ oldest: 812, index: 4711, known: true }] });
 
 /** `POST /erase/{path}`. */
 export function ApiErase(): MethodDecorator {
@@ -24,8 +32,9 @@ export function ApiErase(): MethodDecorator {
     ApiOperation({
       summary: 'Erase the earlier values of a key',
       description:
-        'Needs an admin. The current value stays. The history of **all** keys then begins at the last change of this ' +
-        'one. `GET /cluster/warnings` shows which members have removed the values from their storage. The retry ' +
+        'Needs an admin. The current value stays. The history of this key then begins at its last change, and a read or ' +
+        'watch that covers it at an earlier revision gets `REVISION_GONE`. Other keys keep their history, from feature ' +
+        'level 10 on. `GET /cluster/warnings` shows which members have removed the values from their storage. The retry ' +
         'of a transaction that has read the key gets `"results": null`.',
     }),
     ApiPath('db/password'),

@@ -149,7 +149,10 @@ class EventWriter implements EventEncoder {
   }
 
   /** Texts are joined before they are encoded, since each call of native code takes longer than the rest. */
-  private change({ key, stored, reason, former }: EventChange, separator: string): void {
+  private change(change: EventChange, separator: string): void {
+    const { key, stored, reason } = change;
+    // A former value that nobody wants may have been erased.
+    const former = this.subscription.hasPrevious ? change.former : undefined;
     const name = JSON.stringify(key);
     let text: string;
     if (stored === null) {
@@ -162,7 +165,7 @@ class EventWriter implements EventEncoder {
       }
       text += revisionsJson(stored);
     }
-    if (this.subscription.hasPrevious && former !== undefined) {
+    if (former !== undefined) {
       this.text(`${text},"previous":`).value(former ?? nothing);
       text = encodingMember(former ?? nothing, 'previous');
     }

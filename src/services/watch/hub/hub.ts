@@ -148,7 +148,7 @@ export class WatchHub {
 
   /**
    * Sends signs of progress to readers that have heard nothing for long, or could no longer resume from what they have heard,
-   * as after an erase. Call it about once a second.
+   * as after an erase of level 9. Call it about once a second.
    */
   tick(): void {
     const { store, nowMs } = this.parts;

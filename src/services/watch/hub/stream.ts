@@ -2,7 +2,7 @@ import type { FollowedChange, KeyValueStore } from '../../../state-machine/index
 import type { EventEncoder } from './event-encoder.js';
 import type { Position } from './position.js';
 import type { EventsInfo, Reader } from './reader.js';
-import { matches } from './subscription.js';
+import { matches, scopeOf } from './subscription.js';
 import type { Subscription } from './subscription.js';
 
 /** What the hub reads of the store. */
@@ -139,13 +139,15 @@ export class Stream {
     }
   }
 
-  /** The history does not reach back to the position: the readers have to read the keys anew. */
+  /** The history does not reach back to the position, or what comes next was erased: the readers have to read the keys anew. */
   private loseTrack(store: FollowedStore): void {
     const revision = store.revision();
+    const { keyspace } = store.read();
+    const oldest = keyspace.horizonAfter(0, scopeOf(this.subscription))?.oldest ?? 0;
     this.present = null;
     this.unread = null;
     this.writer.discard();
-    this.writer.event('gone', revision, `{"revision":${revision},"oldest":${store.read().keyspace.oldestRevision}}`);
+    this.writer.event('gone', revision, `{"revision":${revision},"oldest":${oldest}}`);
     this.position.finish(revision);
     this.prepare('gone');
   }
@@ -169,8 +171,13 @@ export class Stream {
           return false;
         }
       }
+      const isWanted = matches(this.subscription, key);
+      if (isWanted && next.value.isErased(this.subscription.hasPrevious)) {
+        this.loseTrack(store);
+        return true;
+      }
       this.position.take(revision);
-      const fill = matches(this.subscription, key) ? this.writer.add(revision, next.value) : 'fits';
+      const fill = isWanted ? this.writer.add(revision, next.value) : 'fits';
       if (fill === 'marked') {
         this.marked = this.position.skipped;
       } else if (fill === 'full' && this.marked !== null) {
@@ -211,6 +218,11 @@ export class Stream {
       this.present = null;
       this.writer.event('synced', revision, `{"revision":${revision}}`);
       return this.position.revision === until;
+    }
+    const scope = part.isKey ? { key: part.prefix } : { prefix: part.prefix, after };
+    if (store.read().keyspace.horizonAfter(revision, scope) !== null) {
+      this.loseTrack(store);
+      return true;
     }
     if (part.isKey) {
       const stored = store.read().keyspace.historyReader.at(revision).get(part.prefix);

@@ -1,4 +1,5 @@
 import { coveringPrefix, floorIndex, widestPrefixes } from '../../../shared/lib/sorted-strings.js';
+import type { KeyScope } from '../../../state-machine/index.js';
 import type { EventContents, EventFormat } from './event-encoder.js';
 
 /** What a reader wants to hear of. */
@@ -23,4 +24,9 @@ export function signatureOf({ keys, prefixes, hasPrevious, keysOnly, format }: S
 /** Whether a normalized subscription covers a key. */
 export function matches({ keys, prefixes }: Subscription, key: string): boolean {
   return coveringPrefix(prefixes, key) !== undefined || keys.at(floorIndex(keys, key)) === key;
+}
+
+/** The keys that a normalized subscription covers. */
+export function scopeOf(subscription: Subscription): KeyScope {
+  return { covers: (key) => matches(subscription, key) };
 }

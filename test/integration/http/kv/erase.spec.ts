@@ -25,7 +25,7 @@ test.each([
   await send('POST', '/key', { [key]: 'new' });
   const read = `/key/?key=${encodeURIComponent(key)}`;
 
-  expect(await send('POST', path)).toEqual({ status: 200, oldest: 2, index: node.http.store.erasedIndex });
+  expect(await send('POST', path)).toEqual({ status: 200, oldest: 2, index: node.http.store.erasedIndex, known: true });
   expect(await send('GET', `${read}&revision=1`)).toMatchObject({ code: 'REVISION_GONE', oldest: 2 });
   expect(await send('GET', read)).toEqual({ status: 200, [key]: 'new' });
 });
