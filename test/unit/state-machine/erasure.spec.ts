@@ -127,6 +127,15 @@ describe('from level 10 on', () => {
   const sendAll = (...commands: Command[]) => {
     commands.forEach((each) => send(each));
   };
+  const stepsOfErase = (index: number): number => {
+    const data = encodeCommand({ idempotency: null, command: { kind: 'erase', key: 'k' } });
+    const steps = driver.store.begin({ index, timeMs: 0, data });
+    let count = 0;
+    while (steps instanceof Steps && !steps.advance(() => true)) {
+      count += 1;
+    }
+    return count;
+  };
 
   test('other keys keep their history, and that of the key ends with its last change before the erase', () => {
     sendAll(put('other'), put(['other', 'k'], json(2)), put('k', leak), put('k'), put('other'));
@@ -223,18 +232,15 @@ describe('from level 10 on', () => {
   test('many values are overwritten in steps, and only once', () => {
     send(make.history(10_000_000));
     make.range(100).forEach(() => send(put('k', padded(40_000))));
-    const stepsOfErase = (index: number): number => {
-      const data = encodeCommand({ idempotency: null, command: { kind: 'erase', key: 'k' } });
-      const steps = driver.store.begin({ index, timeMs: 0, data });
-      let count = 0;
-      while (steps instanceof Steps && !steps.advance(() => true)) {
-        count += 1;
-      }
-      return count;
-    };
 
     expect(stepsOfErase(200)).toBeGreaterThan(90);
     expect(stepsOfErase(201)).toBeLessThan(10);
+  });
+
+  test('remembered results that cannot hold a value cost an erase no steps', () => {
+    make.range(3000).forEach((number) => send(put('other'), `write${number}`));
+
+    expect(stepsOfErase(4000)).toBeLessThan(10);
   });
 
   test('an unknown key leaves no record, but its erase counts and is remembered', () => {
