@@ -5,7 +5,7 @@ import { Random } from '../../../src/shared/lib/random.js';
 import { WatchHub } from '../../../src/services/watch/hub/hub.js';
 import type { Reader } from '../../../src/services/watch/hub/reader.js';
 import { eraseLevel } from '../../../src/state-machine/commands/levels.js';
-import { encodeCommand } from '../../../src/state-machine/index.js';
+import { encodeCommand, historyLevel, keyEraseLevel } from '../../../src/state-machine/index.js';
 import { pick } from '../../support/draw.js';
 import { EventReader } from '../../support/watch/events.js';
 import { ReaderCheck } from '../../support/watch/reader-check.js';
@@ -77,10 +77,16 @@ class Client {
   }
 }
 
-describe('every reader gets exactly the changes that it asked for', () => {
+describe.each([
+  ['without erases', historyLevel],
+  ['between erases', keyEraseLevel],
+])('%s, every reader gets exactly the changes that it asked for', (_what, level) => {
   test.each(Array.from({ length: 20 }, (_, seed) => seed))('whatever happens to its connection (seed %d)', (seed) => {
     const random = new Random(seed);
-    const watched = new WatchedStore(random.chance(0.5) ? 1_000_000 : random.between({ from: 1000, until: 20_000 }));
+    const watched = new WatchedStore(
+      random.chance(0.5) ? 1_000_000 : random.between({ from: 1000, until: 20_000 }),
+      level,
+    );
     const tasks: (() => void)[] = [];
     let nowMs = 0;
     const hub = new WatchHub({
@@ -105,6 +111,10 @@ describe('every reader gets exactly the changes that it asked for', () => {
       if (random.chance(0.02)) {
         nowMs += 20_000;
         hub.tick();
+      }
+      if (level === keyEraseLevel && random.chance(0.02)) {
+        watched.erase(pick(random, ['a1', 'a2', 'b1', 'b5', 'c1']));
+        hub.wake();
       }
       if (random.chance(0.004)) {
         watched.reload(random);

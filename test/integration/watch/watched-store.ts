@@ -17,8 +17,8 @@ export class WatchedStore {
   /** Entries of the log that the store has applied. */
   private index = 0;
 
-  constructor(historyBytes: number) {
-    this.apply({ kind: 'level', level: historyLevel, revisionBump: 0 });
+  constructor(historyBytes: number, level = historyLevel) {
+    this.apply({ kind: 'level', level, revisionBump: 0 });
     this.apply({ kind: 'history', bytesMax: historyBytes, sinceRevision: 0, epochMs: 0 });
   }
 
@@ -28,6 +28,12 @@ export class WatchedStore {
     this.catchUp();
     this.model.apply(envelope, this.log.length);
     this.truth.note(this.model.revision, this.model.keys);
+  }
+
+  /** It changes no key, so the model and the true changes stay as they are. */
+  erase(key: string): void {
+    this.log.push(encodeCommand({ idempotency: null, command: { kind: 'erase', key } }));
+    this.catchUp();
   }
 
   /** The node loads its data again. For now it has some of the log. */

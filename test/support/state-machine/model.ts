@@ -21,6 +21,9 @@ export class Model {
   readonly past = new Map<number, ReadonlyMap<string, Kept>>();
   readonly remembered = new Map<string, { fingerprint: string; untilMs: number; result: CommandResult }>();
 
+  /** For each erased key, the revision below which it is unknown, and that of the store at the erase. */
+  readonly erased = new Map<string, { oldest: number; erasedAt: number }>();
+
   /** The quota that each member has announced. */
   readonly quotas = new Map<string, number>();
 
@@ -58,6 +61,38 @@ export class Model {
       this.remembered.set(idempotency.key, { fingerprint, untilMs, result: rememberedOf(result) });
     }
     return result;
+  }
+
+  /**
+   * An erase of level 10.
+   *
+   * @param historyBegin - The oldest revision of the store's history, whose size the model does not know.
+   * @returns Whether the key was known.
+   */
+  erase(key: string, historyBegin: number): boolean {
+    for (const entry of this.remembered.values()) {
+      const { result } = entry;
+      if (
+        result.kind === 'transaction' &&
+        result.results !== null &&
+        decodeText(result.results).includes(`{"key":${JSON.stringify(key)}`)
+      ) {
+        entry.result = { ...result, results: null };
+      }
+    }
+    const lastSeen = [...this.past].findLast(([, keys]) => keys.has(key))?.[0];
+    const oldest = this.keys.get(key)?.modRevision ?? (lastSeen === undefined ? 0 : lastSeen + 1);
+    const isKnown =
+      this.keys.has(key) || oldest > historyBegin || (this.erased.get(key)?.erasedAt ?? -1) >= historyBegin;
+    if (isKnown) {
+      this.erased.set(key, { oldest, erasedAt: this.revision });
+    }
+    return isKnown;
+  }
+
+  /** The oldest revision at which erases leave all these keys readable. */
+  oldestOf(covers: (key: string) => boolean): number {
+    return Math.max(0, ...[...this.erased].filter(([key]) => covers(key)).map(([, { oldest }]) => oldest));
   }
 
   /** Remembers the lease that a command got which the model does not know. */

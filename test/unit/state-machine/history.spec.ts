@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { Random } from '../../../src/shared/lib/random.js';
-import { encodeCommand, historyLevel, KeyValueStore } from '../../../src/state-machine/index.js';
-import type { Command, CommandEnvelope } from '../../../src/state-machine/index.js';
+import { encodeCommand, historyLevel, keyEraseLevel, KeyValueStore } from '../../../src/state-machine/index.js';
+import type { Command, CommandEnvelope, KeyScope } from '../../../src/state-machine/index.js';
 import { kept } from '../../support/kept.js';
 import { randomCommand, randomKey, randomPrefix } from '../../support/state-machine/commands.js';
 import { Model } from '../../support/state-machine/model.js';
@@ -19,8 +19,8 @@ class Pair {
   index = 0;
   timeMs = 0;
 
-  constructor(historyBytes: number) {
-    this.apply({ kind: 'level', level: historyLevel, revisionBump: 0 });
+  constructor(level: number, historyBytes: number) {
+    this.apply({ kind: 'level', level, revisionBump: 0 });
     this.apply({ kind: 'history', bytesMax: historyBytes, sinceRevision: 0, epochMs: 1_000_000 });
   }
 
@@ -30,6 +30,14 @@ class Pair {
     const envelope = { idempotency, command };
     const result = this.store.apply({ index: this.index, timeMs: this.timeMs, data: encodeCommand(envelope) });
     expect(result).toEqual(this.model.apply(envelope, this.timeMs));
+  }
+
+  erase(key: string): void {
+    this.index += 1;
+    const isKnown = this.model.erase(key, this.store.read().keyspace.oldestRevision);
+    const data = encodeCommand({ idempotency: null, command: { kind: 'erase', key } });
+    const result = this.store.apply({ index: this.index, timeMs: this.timeMs, data });
+    expect(result).toEqual({ kind: 'erased', revision: oldestOf(this, (each) => each === key), isKnown });
   }
 
   /** Goes on with what a snapshot of the store holds. */
@@ -46,15 +54,21 @@ class Pair {
   }
 }
 
-describe('random commands and transactions', () => {
+describe.each([
+  ['random commands and transactions', historyLevel],
+  ['random commands, transactions and erases', keyEraseLevel],
+])('%s', (_what, level) => {
   test.each(seeds)('leave a past that a plain model remembers (seed %d)', (seed) => {
     const random = new Random(seed);
     const mix = { keys: random.between({ from: 5, until: 100 }), idempotencyKeys: 60 };
-    const pair = new Pair(random.chance(0.5) ? random.between({ from: 500, until: 30_000 }) : 1_000_000);
+    const pair = new Pair(level, random.chance(0.5) ? random.between({ from: 500, until: 30_000 }) : 1_000_000);
     for (let step = 0; step < commandsPerSeed; step += 1) {
       const { idempotency, command } = randomCommand(random, mix);
       const isTransaction = random.chance(0.3);
       pair.apply(isTransaction ? { kind: 'transaction', ...randomTransaction(random, mix) } : command, idempotency);
+      if (level === keyEraseLevel && random.chance(0.05)) {
+        pair.erase(randomKey(random, mix));
+      }
       if (random.chance(0.1)) {
         expectEqualPast(random, pair);
       }
@@ -66,15 +80,23 @@ describe('random commands and transactions', () => {
   });
 });
 
-/** Compares reads at some revision that is still known. */
+/** Compares reads at some revision that is still known. Those that cover an erased key must be refused up to its horizon. */
 function expectEqualPast(random: Random, { store, model }: Pair): void {
   const known = [...model.past.keys()].filter((revision) => revision >= store.read().keyspace.oldestRevision);
-  const revision = known[random.between({ from: 0, until: known.length })] ?? NaN;
-  const keys = model.past.get(revision) ?? new Map<string, never>();
+  const wanted = known[random.between({ from: 0, until: known.length })] ?? NaN;
+  const readable = (scope: KeyScope, covers: (key: string) => boolean): number => {
+    const oldest = oldestOf({ store, model }, covers);
+    expect(store.read().keyspace.horizonAfter(wanted, scope)?.oldest).toBe(wanted < oldest ? oldest : undefined);
+    return Math.max(wanted, oldest);
+  };
   const key = randomKey(random, { keys: 100, idempotencyKeys: 0 });
-  expect(kept(store.read().keyspace.historyReader.at(revision).get(key))).toEqual(keys.get(key));
+  const keyRevision = readable({ key }, (each) => each === key);
+  expect(kept(store.read().keyspace.historyReader.at(keyRevision).get(key))).toEqual(
+    model.past.get(keyRevision)?.get(key),
+  );
   const prefix = randomPrefix(random);
-  const items = model.sorted(prefix, keys);
+  const revision = readable({ prefix }, (each) => each.startsWith(prefix));
+  const items = model.sorted(prefix, model.past.get(revision) ?? new Map<string, never>());
   const { items: found } = store
     .read()
     .keyspace.historyReader.at(revision)
@@ -89,11 +111,16 @@ function expectEqualPast(random: Random, { store, model }: Pair): void {
   expectEqualChanges(random, { store, model }, key);
 }
 
+function oldestOf({ store, model }: Pick<Pair, 'store' | 'model'>, covers: (key: string) => boolean): number {
+  return Math.max(store.read().keyspace.oldestRevision, model.oldestOf(covers));
+}
+
 /** Compares the changes of a key with those that the model went through. */
 function expectEqualChanges(random: Random, { store, model }: Pick<Pair, 'store' | 'model'>, key: string): void {
   const found = store.read().keyspace.historyReader.changes(key, all).changes;
   const words = found.map(({ revision, stored }) => [revision, kept(stored ?? undefined)?.value]);
-  expect(words).toEqual(changesOf(model, key, store.read().keyspace.oldestRevision).reverse());
+  const changes = changesOf(model, key, store.read().keyspace.oldestRevision).reverse();
+  expect(words).toEqual(changes.filter(([revision]) => revision >= model.oldestOf((each) => each === key)));
   const place = random.between({ from: 0, until: found.length + 1 });
   const before = found[place]?.revision ?? null;
   const page = store.read().keyspace.historyReader.changes(key, { ...all, before, limit: 2 });

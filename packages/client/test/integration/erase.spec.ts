@@ -42,3 +42,37 @@ test.each([
     expect([values, oldest]).toEqual([['new'], revision]);
   },
 );
+
+test('an erase says whether the key was known, also after its deletion and a second time', async () => {
+  await client.put('leak', 'secret');
+  await client.delete('leak');
+
+  const results = [await client.erase('leak'), await client.erase('leak'), await client.erase('laek')];
+
+  expect(results.map(({ known }) => known)).toEqual([true, true, false]);
+  expect(await Array.fromAsync(client.history('leak'))).toMatchObject([{ type: 'delete' }]);
+});
+
+test('listings and watches notice an erase only if they cover the key', async () => {
+  for (const key of ['a/1', 'a/2', 'b/1']) {
+    await client.put(key, 'first');
+  }
+  const { revision: since } = await client.put('b/2', 'first');
+  const [covering, other] = [client.list('a/', { pageSize: 1 }), client.list('b/', { pageSize: 1 })];
+  await Promise.all([covering.next(), other.next()]);
+  await client.put('a/2', 'second');
+  await client.put('b/2', 'second');
+  await client.erase('a/2');
+  const firstEventOf = async (prefix: string): Promise<string | undefined> => {
+    for await (const { type } of client.watch({ prefixes: [prefix], since })) {
+      if (type !== 'progress') {
+        return type;
+      }
+    }
+    return undefined;
+  };
+
+  await expect(covering.next()).rejects.toMatchObject({ code: 'REVISION_GONE', details: { erasedKey: 'a/2' } });
+  expect((await other.next()).value).toMatchObject({ key: 'b/2', value: 'first' });
+  expect([await firstEventOf('a/'), await firstEventOf('b/')]).toEqual(['gone', 'change']);
+});

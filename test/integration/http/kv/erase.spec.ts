@@ -42,3 +42,71 @@ test('an erase is refused without an admin, a key or a quiet store, and with a c
   expect(await send('POST', '/erase/k')).toMatchObject({ status: 409, code: 'RESTORE_IN_PROGRESS' });
   expect(node.http.store.erasedIndex).toBe(0);
 });
+
+/** `a/k` is unknown before revision 2. */
+async function eraseAmongOthers(): Promise<void> {
+  await start();
+  await send('POST', '/key', { 'a/k': 'leaked', 'a/z': 'first', 'b/k': 'first' });
+  await send('POST', '/key', { 'a/k': 'new', 'b/k': 'second' });
+  await send('POST', '/erase/a/k');
+}
+
+test('whatever covers an erased key before its last change is refused, and names it', async () => {
+  await eraseAmongOthers();
+  const refusal = {
+    code: 'REVISION_GONE',
+    oldest: 2,
+    erasedKey: 'a/k',
+    detail: expect.stringContaining('"a/k" was erased'),
+  };
+
+  for (const path of [
+    '/key/a/k?revision=1',
+    '/key?prefix=a/&revision=1',
+    '/key?prefix=&delimiter=/&revision=1',
+    '/key?prefix=a/&countOnly=true&revision=1',
+    '/watch?prefix=a/&since=1&wait=1s',
+    '/watch?key=a/k&initial=true&revision=1&wait=1s',
+  ]) {
+    expect({ path, ...(await send('GET', path)) }).toMatchObject({ path, status: 410, ...refusal });
+  }
+  expect(
+    await send('POST', '/batch', {
+      operations: [
+        { op: 'get', key: 'a/k', revision: 1 },
+        { op: 'get', key: 'b/k', revision: 1 },
+      ],
+    }),
+  ).toMatchObject({
+    results: [{ status: 410 }, { status: 200 }],
+  });
+});
+
+test('whatever does not cover it reads the past as before', async () => {
+  await eraseAmongOthers();
+
+  for (const path of [
+    '/key/b/k?revision=1',
+    '/key/b/k?history=true',
+    '/key?prefix=a/&after=a/k&revision=1',
+    '/watch?prefix=b/&since=0&wait=1s',
+  ]) {
+    expect([path, JSON.stringify(await send('GET', path))]).toEqual([path, expect.stringContaining('"first"')]);
+  }
+});
+
+test('a token that may not watch an erased key does not learn its name', async () => {
+  await eraseAmongOthers();
+  const reader = await node.createToken({ access: 'read', prefix: 'b/' });
+
+  expect(await send('GET', '/watch?prefix=a/&since=1&wait=1s', undefined, bearer(reader))).toMatchObject({
+    status: 403,
+  });
+});
+
+test('an erase of an unknown key succeeds, and says so', async () => {
+  await eraseAmongOthers();
+  const before = node.http.store.erasedIndex;
+
+  expect(await send('POST', '/erase/a/')).toEqual({ status: 200, oldest: 0, index: before + 1, known: false });
+});
