@@ -320,8 +320,11 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Removes all earlier values of a key for good, and keeps the current one. The history of **all** keys then begins at
-   * the last change of this one. It needs admin permission.
+   * Removes all earlier values of a key for good, and keeps the current one. It needs admin permission.
+   *
+   * The history of the key then begins at its last change. A read that covers the key at an earlier revision fails with
+   * `REVISION_GONE`, and such a watch gets `gone`. Other keys keep their history, once the cluster has feature level 10.
+   * An erase of an unknown key succeeds too, with `known: false`.
    *
    * It resolves once the values cannot be read. The members clean their storage afterwards, which `raftctl erase` waits
    * for. See `docs/guides/secrets.md#respond-to-a-leak`.

@@ -8,14 +8,15 @@ export interface PastReader {
 
 interface Refusal {
   readonly code?: string;
-  readonly details?: { readonly oldest?: number };
+  readonly details?: { readonly oldest?: number; readonly erasedKey?: string };
 }
 
 /**
  * Whether a key may have had a lease or a TTL when it got a version, so that writing that value again would make it permanent.
  *
  * Only a listing of the shared history tells. A lasting version beyond it counts as permanent unless the key has expired since, because
- * documents are rolled back that way after a deletion. For a token that may not list, any deletion since is a doubt.
+ * documents are rolled back that way after a deletion. If the token may not list, or the erase of a longer key hides the
+ * revision, any deletion since is a doubt.
  *
  * @param revision - Of the write, as the key's history has it.
  */
@@ -32,7 +33,7 @@ export async function mayHaveBeenExpiring(store: PastReader, key: string, revisi
   return false;
 }
 
-/** The first key with this prefix at the revision, or else at the oldest one of the history. Null if the token may not list. */
+/** The first key with this prefix at the revision, or else at the oldest one of the history. Null if it cannot be listed. */
 async function listedAt(
   store: PastReader,
   prefix: string,
@@ -42,12 +43,14 @@ async function listedAt(
   try {
     return ((await store.request('GET', path)) as MarkedPage).items[0];
   } catch (error) {
-    const { code, details: { oldest = 0 } = {} } = error as Refusal;
+    const { code, details: { oldest = 0, erasedKey } = {} } = error as Refusal;
     if (code === 'FORBIDDEN') {
       return null;
     }
     if (code === 'REVISION_GONE') {
-      return oldest > revision ? listedAt(store, prefix, oldest) : undefined;
+      const later = oldest > revision ? await listedAt(store, prefix, oldest) : undefined;
+      const isSameVersion = later?.key === prefix && later.modRevision === revision;
+      return erasedKey === undefined || isSameVersion ? later : null;
     }
     throw error;
   }

@@ -234,6 +234,15 @@ it('refuses a revision in the future, and points to backups for one before a res
   }
 });
 
+it('names the erased key that keeps a folder from a rollback, and rolls back a subfolder without it', async () => {
+  const { revision } = await cli.client.putMany({ 'a/secret': 1, 'a/b/x': 1 });
+  await cli.client.deletePrefix('a/');
+  await cli.client.erase('a/secret');
+  expect(await rollBack(revision)).toMatchObject(failure(4, '"a/secret" was erased'));
+  await rollBack(revision, { prefix: 'a/b' });
+  expect(await cli.stored()).toEqual({ 'a/b/x': '1' });
+});
+
 it('holds at most 100,000 keys', () => {
   const folder = new PastFolder('a/', 'history');
   for (const [key] of numbered(100_000)) {

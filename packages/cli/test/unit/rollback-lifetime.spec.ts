@@ -4,6 +4,7 @@ import { mayHaveBeenExpiring } from '../../../../src/shared/protocol/rollback-li
 import { RaftdbError } from '../../../client/src/index.js';
 
 const gone = new RaftdbError('', { code: 'REVISION_GONE', status: 410, details: { oldest: 20 } });
+const erased = new RaftdbError('', { code: 'REVISION_GONE', status: 410, details: { oldest: 20, erasedKey: 'k2' } });
 const forbidden = new RaftdbError('', { code: 'FORBIDDEN', status: 403 });
 const unreachable = new RaftdbError('', { code: 'UNREACHABLE', status: null });
 
@@ -31,6 +32,7 @@ it.each([true, false])(
 
 it.each([
   ['has left the history', [gone, { key: 'k', modRevision: 15 }], [false, false, true]],
+  ['is hidden by the erase of a longer key', [erased, { key: 'k', modRevision: 15 }], [false, true, true]],
   ['may not be listed', [forbidden], [false, true, true]],
 ])('judges a version that %s by what has followed it', async (_, listings, expected) => {
   const laters = ['put', 'deleted', 'expired'] as const;

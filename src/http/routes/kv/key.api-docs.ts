@@ -106,7 +106,7 @@ export function ApiListKeys(): MethodDecorator {
     ),
     ApiOption(
       'deleted',
-      'Returns `deletions`: the permanent keys that were deleted and not created again, as far as the history reaches. A page can be empty although more follow. Cannot be combined with `revision`, `delimiter` or `countOnly`.',
+      'Returns `deletions`: the permanent keys that were deleted and not created again, as far as the history reaches, without erased ones. A page can be empty although more follow. Cannot be combined with `revision`, `delimiter` or `countOnly`.',
     ),
     ApiRevision('Pass the `revision` of the first page with later pages for a consistent listing.'),
     ApiRead(),
@@ -256,7 +256,7 @@ export function ApiPath(example = 'foo'): MethodDecorator {
 function ApiRevision(effect: string): MethodDecorator {
   return ApiOption(
     'revision',
-    `Reads the store as it was at this revision. ${effect} A compacted revision returns 410. A future revision is awaited, as with \`min-revision\`.`,
+    `Reads the store as it was at this revision. ${effect} A compacted revision returns 410, and so does one at which a requested key was erased. A future revision is awaited, as with \`min-revision\`.`,
     revisionParameter,
   );
 }

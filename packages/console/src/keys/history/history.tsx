@@ -78,7 +78,7 @@ function Changes({ page: { versions, older }, ...key }: KeyProps & { readonly pa
         ))}
       </ol>
       {older === undefined && versions.at(-1)?.version !== 1 && (
-        <p class="muted">Earlier changes have been compacted.</p>
+        <p class="muted">Earlier changes have been compacted or erased.</p>
       )}
     </>
   );
@@ -94,7 +94,7 @@ function Change({
   const { stored, version } = props;
   const [isOpen, setOpen] = useState(isFirst);
   const isCurrent = version.revision === stored?.modRevision;
-  const origin = { title: version.version === 1 ? 'Did not exist' : 'Compacted', value: undefined };
+  const origin = { title: version.version === 1 ? 'Did not exist' : 'Compacted or erased', value: undefined };
   return (
     <li>
       <div class="row">
