@@ -101,8 +101,23 @@ export class Session {
     if (status < 300) {
       this.succeeded.add(request.operation);
     }
+    if (status < 300 && request.operation === 'POST /erase/{path}') {
+      await this.readPast();
+    }
     if (inputs.random.chance(0.05)) {
       replicas.reload();
+    }
+  }
+
+  /** Generated reads rarely cover an erased key before its last change, so these cover all keys at several depths. */
+  private async readPast(): Promise<void> {
+    const { store } = this.node;
+    const [latest, oldest] = [store.revision(), store.read().keyspace.oldestRevision];
+    const headers = { authorization: `Bearer root.${rootSecret}` };
+    for (let depth = 1; latest - depth >= oldest; depth *= 2) {
+      const url = `/key?prefix=&level=stale&revision=${latest - depth}`;
+      const status = await this.send({ operation: 'GET /key', method: 'GET', url, headers, payload: Buffer.alloc(0) });
+      ok(status === 200 || status === 410, `a past read after an erase gets ${status}`);
     }
   }
 
