@@ -160,7 +160,7 @@ export class Stream {
     this.unread = null;
     let count = 0;
     for (let next = unread.changes.next(); next.done !== true; next = unread.changes.next()) {
-      const { revision, key } = next.value;
+      const { revision } = next.value;
       if (revision > until) {
         break;
       }
@@ -171,13 +171,12 @@ export class Stream {
           return false;
         }
       }
-      const isWanted = matches(this.subscription, key);
-      if (isWanted && next.value.isErased(this.subscription.hasPrevious)) {
+      this.position.take(revision);
+      const fill = this.add(next.value);
+      if (fill === 'erased') {
         this.loseTrack(store);
         return true;
       }
-      this.position.take(revision);
-      const fill = isWanted ? this.writer.add(revision, next.value) : 'fits';
       if (fill === 'marked') {
         this.marked = this.position.skipped;
       } else if (fill === 'full' && this.marked !== null) {
@@ -194,6 +193,14 @@ export class Stream {
     this.writer.close();
     this.position.finish(until);
     return true;
+  }
+
+  /** Encodes a change if the subscription covers it, unless an erase has taken what the readers would get. */
+  private add(change: FollowedChange): ReturnType<EventEncoder['add']> | 'erased' {
+    if (!matches(this.subscription, change.key)) {
+      return 'fits';
+    }
+    return change.isErased(this.subscription.hasPrevious) ? 'erased' : this.writer.add(change.revision, change);
   }
 
   private unreadOf(store: FollowedStore): Unread {
