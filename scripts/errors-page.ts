@@ -15,7 +15,7 @@ const notes: Readonly<Partial<Record<ProblemCode, string>>> = {
   EXPIRY_REJECTED: 'The [expiry](retries.md#late-requests) has passed or cannot be used.',
   OUT_OF_RANGE: 'An [increment](api.md#increments) would break a bound.',
   NOT_AN_INTEGER: 'The key cannot be [incremented](api.md#increments).',
-  REVISION_GONE: 'The revision precedes the [history](api.md#earlier-revisions).',
+  REVISION_GONE: 'The revision precedes the [history](api.md#earlier-revisions), or a requested key was erased since.',
   LOCK_LOST: 'The [fence](locks.md#use-the-fence) is outdated.',
   VALUE_TOO_LARGE: sizeLimit,
   RESULT_TOO_LARGE: sizeLimit,
