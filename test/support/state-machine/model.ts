@@ -70,16 +70,7 @@ export class Model {
    * @returns Whether the key was known.
    */
   erase(key: string, historyBegin: number): boolean {
-    for (const entry of this.remembered.values()) {
-      const { result } = entry;
-      if (
-        result.kind === 'transaction' &&
-        result.results !== null &&
-        decodeText(result.results).includes(`{"key":${JSON.stringify(key)}`)
-      ) {
-        entry.result = { ...result, results: null };
-      }
-    }
+    this.forgetResultsWith(key);
     const lastSeen = [...this.past].findLast(([, keys]) => keys.has(key))?.[0];
     const oldest = this.keys.get(key)?.modRevision ?? (lastSeen === undefined ? 0 : lastSeen + 1);
     const isKnown =
@@ -117,6 +108,19 @@ export class Model {
       (sum, [key, { value }]) => sum + 3 * Buffer.byteLength(key) + Buffer.byteLength(value) + 200,
       0,
     );
+  }
+
+  private forgetResultsWith(key: string): void {
+    for (const entry of this.remembered.values()) {
+      const { result } = entry;
+      if (
+        result.kind === 'transaction' &&
+        result.results !== null &&
+        decodeText(result.results).includes(`{"key":${JSON.stringify(key)}`)
+      ) {
+        entry.result = { ...result, results: null };
+      }
+    }
   }
 
   /** Executes the command, and undoes it if the store has grown and is above the quota. */

@@ -220,8 +220,8 @@ describe('from level 10 on', () => {
   });
 
   test('slabs with erased values are dropped with the right checksum', () => {
-    const keys = make.range(800).map((number) => `k${number}`);
-    sendAll(make.history(400_000), put(keys, leak), put(keys), put('other'));
+    const keys = make.range(2000).map((number) => `k${number}`);
+    sendAll(make.history(1_000_000), put(keys, leak), put(keys), put('other'));
     keys.forEach((key) => erase(key));
 
     send(make.history(1000));

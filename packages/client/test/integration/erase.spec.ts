@@ -50,7 +50,8 @@ test('an erase says whether the key was known, also after its deletion and a sec
   const results = [await client.erase('leak'), await client.erase('leak'), await client.erase('laek')];
 
   expect(results.map(({ known }) => known)).toEqual([true, true, false]);
-  expect(await Array.fromAsync(client.history('leak'))).toMatchObject([{ type: 'delete' }]);
+  const changes = client.history('leak');
+  expect([await changes.next(), await changes.next()]).toMatchObject([{ value: { type: 'delete' } }, { done: true }]);
 });
 
 test('listings and watches notice an erase only if they cover the key', async () => {
