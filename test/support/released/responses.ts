@@ -51,8 +51,13 @@ function summarize(request: string, { status, headers }: Response, body: string)
     code: isObject(json) ? json.code : undefined,
     shape: json === undefined ? 'other' : shapeOf(json),
     headers: recordedHeaders.filter((name) => headers.has(name)),
-    ...(isStoredValue ? { exact: request.includes('raw') ? body : body.trimEnd() } : {}),
+    ...(isStoredValue ? { exact: request.includes('raw') ? body : withoutTimes(body).trimEnd() } : {}),
   };
+}
+
+/** The time of a change differs from run to run. The shape has its type. */
+function withoutTimes(body: string): string {
+  return body.replaceAll(/"time":"\d{4}-[\d-]+T[\d:.]+Z"/g, '"time":null');
 }
 
 function parseIfJson(text: string): unknown {
