@@ -132,6 +132,11 @@ export class RaftCore {
     this.state.isStorageFull = isFull;
   }
 
+  /** This node has begun or ended a scrub of its storage. */
+  recordScrubbing(isScrubbing: boolean): void {
+    this.state.isScrubbing = isScrubbing;
+  }
+
   /** Clients follow the changes on this node, or the last one has left. */
   recordWatched(isWatched: boolean): void {
     this.state.isWatched = isWatched;

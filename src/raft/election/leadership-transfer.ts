@@ -1,6 +1,5 @@
 import type { TimeoutNow } from '../state/messages.js';
 import type { RaftState } from '../state/raft-state.js';
-import { logTime } from '../replication/leader-log.js';
 import { progressOf, replicateTo } from '../replication/replicate.js';
 import { memberHasCapacity } from '../replication/storage-capacity.js';
 import type { NodeId } from '../state/types.js';
@@ -12,6 +11,9 @@ const fullStorageTimeouts = 5;
 
 /** On equal disks, a write can take up to this many times as long as on another node, behind the previous write and a snapshot. */
 const equalDiskRatioMax = 5;
+
+/** The same behind a scrub, which syncs about ten times for each table. */
+const scrubRatioMax = 30;
 
 /**
  * Transfers leadership to `target`, or where it is null to the voter that stores most, one with free storage first (Ongaro
@@ -85,19 +87,13 @@ export function transferFromBadStorage(state: RaftState): void {
 
 function transferFromStalledStorage(state: RaftState): void {
   const { electionTimeoutTicks } = state.config;
-  const toleratedTicks = Math.max(electionTimeoutTicks, equalDiskRatioMax * commitLatencyTicks(state));
+  const ratioMax = state.isScrubbing ? scrubRatioMax : equalDiskRatioMax;
+  const toleratedTicks = Math.max(electionTimeoutTicks, ratioMax * state.commitLatencyTicks);
   if (state.storageDelayTicks >= toleratedTicks + electionTimeoutTicks) {
     stepDown(state, 'storageStalled');
   } else if (state.storageDelayTicks >= toleratedTicks && state.leadershipTransfer === null) {
     startStorageTransfer(state);
   }
-}
-
-/** How long a quorum took to store the latest committed entry; 0 if it is no longer in the log. */
-function commitLatencyTicks(state: RaftState): number {
-  const entry = state.log.entry(state.commitIndex);
-  const committedMs = logTime(state) - (state.now - state.commitTick) * state.config.tickMs;
-  return (committedMs - (entry?.timeMs ?? committedMs)) / state.config.tickMs;
 }
 
 function startStorageTransfer(state: RaftState): void {

@@ -42,6 +42,8 @@ export function appendConfiguration(
 /** Commits what a quorum stores, and lets the reads go on that waited for the first commit of the term. */
 export function recordCommitted(state: RaftState): void {
   if (state.commitIndex < state.log.lastIndex && advanceCommitIndex(state)) {
+    const nowMs = logTime(state);
+    state.commitLatencyTicks = (nowMs - (state.log.entry(state.commitIndex)?.timeMs ?? nowMs)) / state.config.tickMs;
     releaseEarlyReads(state);
   }
 }

@@ -87,6 +87,10 @@ export class RaftState {
   commitHandedTick = 0;
   /** When this node, as leader, last moved its commit index. */
   commitTick = 0;
+  /** How long a quorum took to store the entry that it committed then. */
+  commitLatencyTicks = 0;
+  /** Its storage is expected to stall, while it removes erased values. */
+  isScrubbing = false;
   /** Free storage on this node is below the reserve, or too low for the snapshot that is needed to compact its log. */
   isStorageFull = false;
   /** When this node last transferred leadership because its storage stalled or was full; null: never. */

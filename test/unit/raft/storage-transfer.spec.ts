@@ -82,6 +82,17 @@ describe('a leader whose storage stalls', () => {
     expect(pass(node, 1)).toEqual(['a->b TimeoutNow term=1']);
   });
 
+  it('stays six times as long behind a scrub', () => {
+    const node = leader();
+    node.core.recordScrubbing(true);
+    stall(node);
+    pass(node, electionTicks);
+    hear(node, 'b', 2);
+    hear(node, 'c', 2);
+    expect(pass(node, 29 * electionTicks - 1)).toEqual([]);
+    expect(pass(node, 1)).toEqual(['a->b TimeoutNow term=1']);
+  });
+
   it('stays once its storage is back in time', () => {
     const node = leader();
     stall(node, 'b', 'c');
