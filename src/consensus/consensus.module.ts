@@ -16,6 +16,7 @@ import { Replica } from './replica.js';
 import { RaftService } from './raft.service.js';
 import { SecondClusterGuard } from './second-cluster-guard.js';
 import { StateLoader } from './start/state-loader.js';
+import { PurgeSteps } from './purge-steps.js';
 import { StoragePurger } from './storage-purger.js';
 
 const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<ConsensusSettings>({
@@ -38,6 +39,7 @@ const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<ConsensusSetti
     SecondClusterGuard,
     RaftService,
     FreeSpaceMonitor,
+    PurgeSteps,
     StoragePurger,
     NodeMetrics,
   ],

@@ -14,12 +14,13 @@ class VolatileLogStore extends LogStore {
     return Promise.resolve({ identity, hardState: null, entries: [] });
   }
 
-  purge(erasedIndex: LogIndex): Promise<void> {
+  purge(erasedIndex: LogIndex): Promise<boolean> {
     this.protection = { ...unprotected, erasedIndex };
-    return done();
+    return Promise.resolve(true);
   }
 
-  convert = (): Promise<void> => this.purge(0);
+  convert = (): Promise<void> => this.purge(0).then(done);
+  scrub = done;
   write = done;
   setClusterId = done;
   setRival = done;

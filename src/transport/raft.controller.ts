@@ -49,12 +49,14 @@ export class RaftController {
     this.transport.deliver(message);
   }
 
-  /** Changes of the members or the leader, and the progress of the members. */
+  /** Changes of the members or the leader, the progress of the members, and their turns to scrub. */
   @EventPattern<PeerMessageType[]>([
     'changeMembership',
     'leadershipTransferRequest',
     'progressRequest',
     'progressResponse',
+    'scrubRequest',
+    'scrubResponse',
   ])
   manageMembers(message: PeerMessage): void {
     this.transport.deliver(message);

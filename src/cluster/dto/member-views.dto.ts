@@ -40,6 +40,7 @@ export const warningReportSchema = z.union([
       encryptionKey: z.string().nullable(),
       erasedIndex: z.int(),
       hasRemnants: z.boolean(),
+      needsOperator: z.boolean().optional(),
     }),
     time: z.iso.datetime(),
     warnings: z.array(z.object({ code: z.string(), member: z.string(), detail: z.string() })),

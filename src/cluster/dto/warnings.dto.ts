@@ -18,6 +18,10 @@ export const protectionFields = {
     .int()
     .meta({ description: 'The `index` of the latest erase that has left the log and the snapshots.' }),
   hasRemnants: z.boolean().meta({ description: 'Whether free space may still hold erased or unencrypted data.' }),
+  needsOperator: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Whether such data stay until an operator follows the warning `REMNANTS`.' }),
 };
 
 /** Response of `GET /cluster/warnings`. */

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { clockSkewMsMax } from '../../shared/protocol/clock-skew.js';
 import type { ClusterWarnings, StorageProtection, Warning } from '../../shared/protocol/cluster.js';
+import { unprotected } from '../../consensus/ports/log-store.port.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { nameResolver } from '../../shared/io/name-resolver.js';
 import { asyncStandbyWarning } from '../../shared/rules/async-standby.js';
@@ -51,8 +52,8 @@ export class WarningService {
   }
 
   protection(): StorageProtection {
-    const { encryptionKey = null, erasedIndex = 0, hasRemnants = false } = this.raft.protection ?? {};
-    return { encryptionKey, erasedIndex, hasRemnants };
+    const { encryptionKey, erasedIndex, hasRemnants, needsOperator } = this.raft.protection ?? unprotected;
+    return { encryptionKey, erasedIndex, hasRemnants, needsOperator };
   }
 
   async ofCluster(): Promise<Required<ClusterWarnings>> {

@@ -1,5 +1,5 @@
 import type { StateRestore } from '../ports/state-machine.port.js';
-import type { PeerMessage } from '../ports/member-messages.js';
+import type { PeerMessage, ScrubStep } from '../ports/member-messages.js';
 import type { LogIndex, NodeId, SilentMember, SnapshotMetadata, Term } from '../../raft/index.js';
 
 /**
@@ -13,6 +13,8 @@ import type { LogIndex, NodeId, SilentMember, SnapshotMetadata, Term } from '../
  * - `removeSilent`: this node, if it leads, removes a member that it has no contact with.
  * - `watched`: clients began to follow the changes on this node, or the last one has left.
  * - `storage`: free storage fell below the reserve, or rose above it.
+ * - `purge`: the storage is to be purged for the erases so far, which needs a snapshot.
+ * - `scrub`: this node takes a step of its turn to scrub.
  * - `persisted`: the write that was started last is durable.
  * - `applied`: a slice of entries is in the state machine.
  * - `chunkRead`, `chunkStored`, `snapshotReceived`, `snapshotRejected`, `snapshotTaken`: snapshot work ended.
@@ -27,6 +29,8 @@ export type RaftInput =
   | { readonly type: 'transferLeadership'; readonly target: NodeId | null }
   | { readonly type: 'watched'; readonly isWatched: boolean }
   | { readonly type: 'storage'; readonly isFull: boolean }
+  | { readonly type: 'purge' }
+  | { readonly type: 'scrub'; readonly step: ScrubStep }
   | { readonly type: 'persisted' }
   | { readonly type: 'applied'; readonly index: LogIndex }
   | {

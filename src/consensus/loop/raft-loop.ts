@@ -11,6 +11,7 @@ import type { RaftInput } from '../contract/raft-input.js';
 import { LeadershipTransfers } from '../members/leadership-transfer.js';
 import { MemberMessenger } from '../members/member-messenger.js';
 import { PendingProgress } from '../members/pending-progress.js';
+import { ScrubTurns } from '../members/scrub-turns.js';
 import { ReadyHandler } from './ready-handler.js';
 import type { SnapshotLimits } from '../snapshots/snapshotter.js';
 import { Snapshotter } from '../snapshots/snapshotter.js';
@@ -52,6 +53,7 @@ export class RaftLoop {
   readonly reads: PendingReads;
   readonly progress: PendingProgress;
   readonly comparison: StateComparison;
+  readonly scrubTurns: ScrubTurns;
   private readonly leadershipTransfers: LeadershipTransfers;
   private readonly writer: LogWriter;
   private readonly applier: Applier;
@@ -80,6 +82,7 @@ export class RaftLoop {
     const messenger = new MemberMessenger(core, effects);
     this.progress = new PendingProgress(core, messenger);
     this.leadershipTransfers = new LeadershipTransfers(core, messenger);
+    this.scrubTurns = new ScrubTurns(core, messenger);
     const { checksumIntervalTicks: intervalTicks } = limits;
     this.comparison = new StateComparison({ core, applier: this.applier, effects, messenger, intervalTicks });
     this.handler = new ReadyHandler(
@@ -207,6 +210,12 @@ export class RaftLoop {
       case 'storage':
         this.snapshotter.recordDisk(input.isFull);
         return;
+      case 'purge':
+        this.snapshotter.purgePoint.request(this.parts.stateMachine.erasedIndex);
+        return;
+      case 'scrub':
+        this.scrubTurns.take(input.step);
+        return;
       case 'persisted':
         this.completeWrite();
         return;
@@ -236,6 +245,10 @@ export class RaftLoop {
         return;
       case 'leadershipTransferRequest':
         this.leadershipTransfers.step(message);
+        return;
+      case 'scrubRequest':
+      case 'scrubResponse':
+        this.scrubTurns.step(message);
         return;
       default:
         this.parts.core.step(message);

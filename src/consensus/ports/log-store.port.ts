@@ -43,9 +43,24 @@ export interface Protection {
   readonly hasRemnants: boolean;
   /** For operators: each place that may hold erased or unencrypted data, with its remedy. */
   readonly remnants: readonly string[];
+  /** Whether one of those stays until an operator acts. */
+  readonly needsOperator: boolean;
 }
 
-export const unprotected: Protection = { encryptionKey: null, erasedIndex: 0, hasRemnants: false, remnants: [] };
+/** Why a scrub has to wait. */
+export interface Obstacle {
+  /** The cause and the remedy. */
+  readonly text: string;
+  readonly needsOperator: boolean;
+}
+
+export const unprotected: Protection = {
+  encryptionKey: null,
+  erasedIndex: 0,
+  hasRemnants: false,
+  remnants: [],
+  needsOperator: false,
+};
 
 export type OutageListener = (error: Error) => void;
 
@@ -58,7 +73,7 @@ export abstract class LogStore {
   /** Called when the storage becomes unavailable between two calls. A call that meets an outage fails instead. */
   onOutage: OutageListener = () => undefined;
 
-  /** As of the latest {@link convert} or {@link purge}; null before. */
+  /** As of the latest {@link convert}, {@link purge} or {@link scrub}; null before. */
   protection: Protection | null = null;
 
   /** The id that {@link setRival} has stored. Known after {@link open}. */
@@ -104,13 +119,22 @@ export abstract class LogStore {
   abstract compact(index: LogIndex): Promise<void>;
 
   /**
-   * Removes every entry up to `index`, every snapshot before it, and their remnants in the free space. {@link protection}
-   * says how far it got, and a repetition continues from there.
+   * Removes every entry up to `index`, and every snapshot before it. {@link protection} says how far it got, and a repetition
+   * continues from there.
    *
    * A durable snapshot must cover `index`, no earlier one of this node may be in progress, and the stored log must have
    * caught up with that snapshot or with `index`.
+   *
+   * @returns False if a {@link scrub} is certain to be postponed now.
    */
-  abstract purge(index: LogIndex): Promise<void>;
+  abstract purge(index: LogIndex): Promise<boolean>;
+
+  /**
+   * Removes the remnants in the free space. Writes can wait meanwhile.
+   *
+   * @param ifLarge - Null if the cluster can spare this node. Otherwise a large table is left alone, for this reason.
+   */
+  abstract scrub(ifLarge: Obstacle | null): Promise<void>;
 
   /** Waits for the pending calls, then releases the data. */
   abstract close(): Promise<void>;

@@ -6,7 +6,8 @@ export type PeerMessage = Message | MemberMessage;
 export type PeerMessageType = MessageType | MemberMessage['type'];
 
 /** Requests and responses about the cluster. The order of entries does not depend on them. */
-export type MemberMessage = ProgressRequest | ProgressResponse | ComparisonMessage | LeadershipTransferRequest;
+export type MemberMessage =
+  ProgressRequest | ProgressResponse | ComparisonMessage | LeadershipTransferRequest | ScrubRequest | ScrubResponse;
 
 /** The members compare their states with these (ADR 6). */
 export type ComparisonMessage = CompareState | CompareStateResponse | StateDiverged;
@@ -66,6 +67,23 @@ export interface LeadershipTransferRequest extends Envelope {
   readonly type: 'leadershipTransferRequest';
   /** Null: the leader chooses. */
   readonly target: NodeId | null;
+}
+
+/** A member waits for its turn to scrub, has it, or has no further use for it. */
+export type ScrubStep = 'wait' | 'hold' | 'release';
+
+/** With `refused`, the other voters are no healthy majority. */
+export type ScrubVerdict = 'granted' | 'queued' | 'refused';
+
+/** Sent to the leader, from feature level 10 on (ADR 41). */
+export interface ScrubRequest extends Envelope {
+  readonly type: 'scrubRequest';
+  readonly step: ScrubStep;
+}
+
+export interface ScrubResponse extends Envelope {
+  readonly type: 'scrubResponse';
+  readonly verdict: ScrubVerdict;
 }
 
 /** What a leader knows of the states of the members. */

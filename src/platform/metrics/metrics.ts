@@ -34,6 +34,10 @@ export class Metrics {
   readonly elections = this.counter('raft_elections_started_total', 'Elections that this node started.');
   readonly electionsWon = this.counter('raft_elections_won_total', 'Elections that this node won.', ['reason']);
   readonly leaderChanges = this.counter('raft_leader_changes_total', 'Leader changes seen by this node.');
+  readonly scrubTransfers = this.counter(
+    'raft_scrub_transfers_total',
+    'Times that this node gave up the leadership to scrub its storage after an erase.',
+  );
   readonly heartbeatRounds = this.counter(
     'raft_heartbeat_rounds_total',
     'Heartbeat rounds, including those for reads.',

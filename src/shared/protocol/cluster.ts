@@ -56,6 +56,8 @@ export interface StorageProtection {
   readonly erasedIndex: number;
   /** Whether free space waits to be scrubbed. */
   readonly hasRemnants: boolean;
+  /** Whether such data stay until an operator follows the warning `REMNANTS`. A member of 0.8.0 does not say. */
+  readonly needsOperator?: boolean | undefined;
 }
 
 export interface MemberProtection extends StorageProtection {

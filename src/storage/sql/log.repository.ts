@@ -296,6 +296,7 @@ export abstract class LogRepository<Session extends SqlSession = SqlSession> {
   private async appendSealed(batch: EntryBatch, hardState: HardState | null = null): Promise<void> {
     const { cipher } = this.upkeep;
     const sealed = sealBatch(cipher, batch);
+    this.upkeep.recordStored(batch.firstIndex);
     await this.append(sealed, hardState);
     cipher.release(sealed.payload);
   }

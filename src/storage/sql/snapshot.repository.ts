@@ -155,6 +155,8 @@ export class SnapshotRepository {
       const { id, nextChunk, byteCount } = this.openDraft(draft);
       assert(nextChunk > 0 && nextChunk === metadata.chunkCount, 'a snapshot has the chunks that it claims');
       assert(byteCount === metadata.byteCount, 'a snapshot has the bytes that it claims');
+      // A snapshot lacks what was erased up to its own index.
+      this.upkeep.recordStored(metadata.lastIncludedIndex + 1);
       await this.session.setDurable(true);
       await this.session.transaction(0, async () => {
         await this.snapshots.update({ id }, { state: 'complete', ...toColumns(id, metadata) });
@@ -253,7 +255,11 @@ export class SnapshotRepository {
   private async forget(draft: SnapshotDraft): Promise<void> {
     const open = this.drafts.get(draft);
     this.drafts.delete(draft);
-    await this.drop(open === undefined ? [] : [open.id]);
+    if (open !== undefined) {
+      // The index of a draft is unknown.
+      this.upkeep.recordStored(0);
+      await this.drop([open.id]);
+    }
   }
 
   /** Complete snapshots that are not known to be damaged, newest first. */

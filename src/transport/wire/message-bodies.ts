@@ -1,4 +1,4 @@
-import type { PeerMessageType } from '../../consensus/ports/member-messages.js';
+import type { PeerMessageType, ScrubStep, ScrubVerdict } from '../../consensus/ports/member-messages.js';
 import type { ProposalRefusal, ReadConfirmation } from '../../raft/index.js';
 import { appendEntriesCodec } from './append-entries-codec.js';
 import type { BodyCodec } from './body-codec.js';
@@ -10,6 +10,8 @@ import { progressResponseCodec } from './progress-codec.js';
 
 /** Position is the byte on the wire: append only. */
 const confirmations: readonly ReadConfirmation[] = ['quorum', 'contact'];
+const scrubSteps: readonly ScrubStep[] = ['wait', 'hold', 'release'];
+const scrubVerdicts: readonly ScrubVerdict[] = ['granted', 'queued', 'refused'];
 const refusals: readonly ProposalRefusal[] = [
   'notLeader',
   'overloaded',
@@ -222,5 +224,17 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
       const target = reader.text(nameBytesMax);
       return { type: 'leadershipTransferRequest', target: target === '' ? null : target, ...envelope };
     },
+  },
+  scrubRequest: {
+    write: ({ step }, writer) => {
+      writer.u8(scrubSteps.indexOf(step));
+    },
+    read: (reader, envelope) => ({ type: 'scrubRequest', step: readChoice(reader, scrubSteps), ...envelope }),
+  },
+  scrubResponse: {
+    write: ({ verdict }, writer) => {
+      writer.u8(scrubVerdicts.indexOf(verdict));
+    },
+    read: (reader, envelope) => ({ type: 'scrubResponse', verdict: readChoice(reader, scrubVerdicts), ...envelope }),
   },
 };

@@ -38,6 +38,8 @@ const types: readonly PeerMessageType[] = [
   'stateDiverged',
   'leadershipTransferRequest',
   'watchCommits',
+  'scrubRequest',
+  'scrubResponse',
 ];
 
 /** version u8, type u8, from text, fromInstance text, to text, term u53, then what `message-bodies.ts` says. */

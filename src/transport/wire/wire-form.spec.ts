@@ -129,6 +129,8 @@ const messages: readonly (readonly [message: PeerMessage, head: string, body: st
     '00000000000000020000000000000007000000000000012c0100000001780000000100000001630000000263310000000179',
   ],
   [{ type: 'leadershipTransferRequest', ...envelope, target: 'c' }, '0114', '0000000163'],
+  [{ type: 'scrubRequest', ...envelope, step: 'release' }, '0116', '02'],
+  [{ type: 'scrubResponse', ...envelope, verdict: 'queued' }, '0117', '01'],
   [{ type: 'watchCommits', ...envelope }, '0115', ''],
 ];
 

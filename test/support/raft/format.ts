@@ -132,6 +132,10 @@ function memberMessageBody(message: MemberMessage): string {
   switch (message.type) {
     case 'leadershipTransferRequest':
       return `to=${message.target ?? 'anybody'}`;
+    case 'scrubRequest':
+      return message.step;
+    case 'scrubResponse':
+      return message.verdict;
     case 'progressRequest':
     case 'progressResponse':
       return formatProgress(message);

@@ -169,6 +169,8 @@ const usualContents: { [T in PeerMessage['type']]: Content<T> } = {
   timeoutNow: {},
   watchCommits: {},
   leadershipTransferRequest: { target: null },
+  scrubRequest: { step: 'wait' },
+  scrubResponse: { verdict: 'granted' },
   progressRequest: { request: 1 },
   progressResponse: { request: 1, members: null },
   compareState: { round: 1, index: 0, findings: { comparedIndex: 0, divergences: [] } },

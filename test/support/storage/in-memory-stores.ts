@@ -37,6 +37,7 @@ export class InMemoryDisk {
   /** While it is set, calls that need space fail. */
   isFull = false;
   erasedIndex = 0;
+  hasRemnants = false;
   rival: string | null = null;
   private process: DiskProcess | null = null;
   private gate: Deferred<null> | null = null;
@@ -217,7 +218,8 @@ export class InMemoryLogStore extends LogStore {
   }
 
   convert(): Promise<void> {
-    this.protection = { ...unprotected, erasedIndex: this.disk.erasedIndex };
+    const { erasedIndex, hasRemnants } = this.disk;
+    this.protection = { ...unprotected, erasedIndex, hasRemnants };
     return Promise.resolve();
   }
 
@@ -227,14 +229,23 @@ export class InMemoryLogStore extends LogStore {
     });
   }
 
-  async purge(index: LogIndex): Promise<void> {
+  async purge(index: LogIndex): Promise<boolean> {
     await this.change(() => {
       const { disk } = this;
       disk.snapshots = disk.snapshots.filter(({ metadata }) => metadata.lastIncludedIndex >= index);
       assert(index === 0 || disk.snapshots.length > 0, 'a snapshot covers the entries that are purged');
       assert(disk.position.lastIndex >= index, 'the stored log reaches the entry through which it is purged');
       this.removeThrough(index);
+      disk.hasRemnants ||= index > disk.erasedIndex;
       disk.erasedIndex = Math.max(disk.erasedIndex, index);
+    });
+    await this.convert();
+    return true;
+  }
+
+  async scrub(): Promise<void> {
+    await this.change(() => {
+      this.disk.hasRemnants = false;
     });
     await this.convert();
   }

@@ -2,7 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { setAside } from '../../../src/storage/set-aside.js';
 import type { DamageFixture } from './damage-fixture.js';
 import { append, entries, hardState, metadata, places, takeSnapshot } from './samples.js';
-import { eraseIndex, fill, idOf, keyA, keyB, started, verified } from './secret-data.js';
+import { erase, eraseIndex, fill, idOf, keyA, keyB, started, verified } from './secret-data.js';
+import type { StartedStores } from './store-fixture.js';
 import { watchDrivers, watchStatements } from './watch-statements.js';
 import type { AroundStatement } from './watch-statements.js';
 
@@ -39,6 +40,7 @@ export function describeProtection(name: string, create: () => DamageFixture): v
           erasedIndex: 0,
           hasRemnants: false,
           remnants: [],
+          needsOperator: false,
         });
         seen.push(await fixture.shows('CANARY'));
       }
@@ -127,7 +129,7 @@ export function describeProtection(name: string, create: () => DamageFixture): v
 
     it('purges exactly through an entry inside a batch, with older snapshots and free space', async () => {
       const { log } = await startAndFill();
-      await log.purge(eraseIndex);
+      await erase({ log });
 
       expect([await fixture.shows('CANARY-OLD'), await fixture.shows('CANARY-NEW')]).toEqual([false, true]);
       await log.close();
@@ -138,19 +140,51 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       );
     });
 
-    it('leaves the scrub of a large table to the next start', async () => {
-      const { log, snapshots } = await startAndFill();
+    it.each<[string, (stores: StartedStores) => Promise<StartedStores>]>([
+      ['the next start', ({ log }) => log.close().then(() => started(fixture.start()))],
+      ['a turn', (stores) => stores.log.scrub(null).then(() => stores)],
+    ])('leaves the scrub of a large table to %s', async (_when, finish) => {
+      const stores = await startAndFill();
+      const { log, snapshots } = stores;
       await takeSnapshot(snapshots, 9, { chunks: Array.from({ length: 33 }, () => new Uint8Array(2 ** 20)) });
 
       await log.purge(eraseIndex);
+      await log.scrub({ text: 'it is too large', needsOperator: true });
       expect(log.protection).toMatchObject({
         erasedIndex: eraseIndex,
         hasRemnants: true,
-        remnants: [expect.stringMatching(/its snapshots .* too large .* Restart the node$/)],
+        remnants: [expect.stringMatching(/its snapshots .*: it is too large$/)],
+        needsOperator: true,
       });
-      await log.close();
-      expect((await started(fixture.start())).log.protection).toMatchObject({ hasRemnants: false, remnants: [] });
+      expect((await finish(stores)).log.protection).toMatchObject({
+        hasRemnants: false,
+        remnants: [],
+        needsOperator: false,
+      });
       expect(await fixture.shows('CANARY-OLD')).toBe(false);
+    });
+
+    it.each<[string, boolean, (stores: StartedStores) => Promise<unknown>]>([
+      ['nothing else', false, () => Promise.resolve()],
+      ['an earlier snapshot', true, ({ snapshots }) => takeSnapshot(snapshots, eraseIndex - 1)],
+      [
+        'an abandoned snapshot',
+        true,
+        ({ snapshots }) => snapshots.begin('received').then(() => snapshots.discard('received')),
+      ],
+      ['an earlier entry', true, ({ log }) => log.write(append(entries({ first: 1, last: 1 }), hardState(1, 1)))],
+      ['an earlier start', true, (stores) => started(stores)],
+    ])('a new member with the snapshot of an erase and %s has remnants: %s', async (_what, hasRemnants, before) => {
+      const stores = await started(fixture.start());
+      const { log, snapshots } = stores;
+      await log.setClusterId('c1');
+      await before(stores);
+      await takeSnapshot(snapshots, eraseIndex);
+      const later = append(entries({ first: eraseIndex + 1, last: 9 }), hardState(1, 9));
+      await log.write({ ...later, reset: { index: eraseIndex, term: 1 } });
+
+      await log.purge(eraseIndex);
+      expect(log.protection).toMatchObject({ erasedIndex: eraseIndex, hasRemnants });
     });
 
     it('names the data that it has set aside, once it has erased or encrypted', async () => {
@@ -160,8 +194,8 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       const remnants = [expect.stringContaining(place)];
 
       expect(log.protection?.remnants).toEqual([]);
-      await log.purge(eraseIndex);
-      expect(log.protection).toMatchObject({ hasRemnants: false, remnants });
+      await erase({ log });
+      expect(log.protection).toMatchObject({ hasRemnants: false, remnants, needsOperator: true });
       await log.close();
       await setAside(fixture.options, 'later');
       expect((await started(fixture.start([keyA]))).log.protection).toMatchObject({ erasedIndex: 0, remnants });
@@ -176,7 +210,7 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       await log.purge(eraseIndex);
       expect(log.protection).toMatchObject({ erasedIndex: 0, remnants: [expect.stringContaining('partly received')] });
       await snapshots.commit('received', metadata(3, [chunk]));
-      await log.purge(eraseIndex);
+      await erase({ log });
       expect([log.protection?.erasedIndex, await fixture.shows('CANARY-OLD')]).toEqual([eraseIndex, false]);
     });
   });

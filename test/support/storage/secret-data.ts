@@ -22,6 +22,13 @@ export async function started(stores: StartedStores): Promise<StartedStores> {
   return stores;
 }
 
+/** Removes what precedes the erase, as a node does in its turn. */
+export async function erase({ log }: Pick<StartedStores, 'log'>): Promise<void> {
+  if (await log.purge(eraseIndex)) {
+    await log.scrub(null);
+  }
+}
+
 /** Writes nine entries in three batches, and snapshots at 1 (since deleted), 2 and 6. */
 export async function fill({ log, snapshots }: StartedStores, bytes = 5000): Promise<void> {
   for (const first of [1, 4, 7]) {

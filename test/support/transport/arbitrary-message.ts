@@ -223,6 +223,8 @@ export const arbitraryMessages: Record<PeerMessage['type'], fc.Arbitrary<PeerMes
   changeMembership: messageOf('changeMembership', { ...anyTerm, id: proposalId, change }),
   timeoutNow: messageOf('timeoutNow', leaderTerm),
   watchCommits: messageOf('watchCommits', anyTerm),
+  scrubRequest: messageOf('scrubRequest', { ...anyTerm, step: fc.constantFrom('wait', 'hold', 'release') }),
+  scrubResponse: messageOf('scrubResponse', { ...anyTerm, verdict: fc.constantFrom('granted', 'queued', 'refused') }),
   leadershipTransferRequest: messageOf('leadershipTransferRequest', { ...anyTerm, target: fc.option(name) }),
   compareState: messageOf('compareState', {
     ...leaderTerm,

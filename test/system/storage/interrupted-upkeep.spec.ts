@@ -7,7 +7,7 @@ import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { folderShows, PostgresDamageFixture } from '../../support/storage/damage-fixture.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
-import { eraseIndex, fill, idOf, keyA, keyB, started, verified } from '../../support/storage/secret-data.js';
+import { erase, eraseIndex, fill, idOf, keyA, keyB, started, verified } from '../../support/storage/secret-data.js';
 import { SmallDisks } from '../../support/storage/small-disks.js';
 import type { StartedStores } from '../../support/storage/store-fixture.js';
 import { watchDrivers, watchStatements } from '../../support/storage/watch-statements.js';
@@ -24,11 +24,10 @@ interface Upkeep {
 }
 
 const convert = ({ log }: StartedStores) => log.convert();
-const purge = ({ log }: StartedStores) => log.purge(eraseIndex);
 const upkeeps: readonly Upkeep[] = [
   { name: 'an encryption', before: [], keys: [keyA], run: convert, canary: 'CANARY' },
   { name: 'a rotation', before: [keyA], keys: [keyB, keyA], run: convert, canary: 'CANARY' },
-  { name: 'a purge', before: [], keys: [], run: purge, canary: 'CANARY-OLD' },
+  { name: 'a purge', before: [], keys: [], run: erase, canary: 'CANARY-OLD' },
 ];
 
 const root = temporaryFolder();
@@ -55,15 +54,15 @@ async function prepare(start: Start, { before }: Upkeep, bytes?: number): Promis
 /** After an interruption, the data are whole. A purge is repeated only if the store does not claim to have finished it. */
 async function requireRecovery(start: Start, upkeep: Upkeep, shows: () => Promise<boolean> | boolean, bytes?: number) {
   const stores = await started(start(upkeep.keys));
-  if (upkeep.run === purge && stores.log.protection?.erasedIndex !== eraseIndex) {
-    await purge(stores);
+  if (upkeep.run === erase && stores.log.protection?.erasedIndex !== eraseIndex) {
+    await erase(stores);
   }
   expect([stores.log.protection, await shows()]).toMatchObject([
     { encryptionKey: idOf(upkeep.keys[0] ?? 'none'), hasRemnants: false },
     false,
   ]);
   await stores.log.close();
-  const firstIndex = upkeep.run === purge ? eraseIndex + 1 : 1;
+  const firstIndex = upkeep.run === erase ? eraseIndex + 1 : 1;
   expect(await verified(start(upkeep.keys.slice(0, 1)), bytes)).toEqual({ firstIndex, snapshotIndex: 6 });
 }
 
@@ -154,7 +153,7 @@ describeIf(hasProgram('mount') && checkCapability('permission to mount', await S
 
           const outcome = await upkeep.run(stores).then(
             () => (stores.log.protection?.hasRemnants === true ? stores.log.protection.remnants.join() : 'done'),
-            (error: unknown) => (isFull(error) && upkeep.run === purge ? 'outage' : String(error)),
+            (error: unknown) => (isFull(error) && upkeep.run === erase ? 'outage' : String(error)),
           );
 
           outcomes.add(outcome.includes('needs free space of twice') ? 'remedy' : outcome);
@@ -162,7 +161,7 @@ describeIf(hasProgram('mount') && checkCapability('permission to mount', await S
           await disks.free(disk);
           await requireRecovery(sqliteIn(folder), upkeep, () => folderShows(folder, upkeep.canary), bytes);
         }
-        expect([...outcomes].sort()).toEqual(upkeep.run === purge ? ['done', 'outage', 'remedy'] : ['done', 'remedy']);
+        expect([...outcomes].sort()).toEqual(upkeep.run === erase ? ['done', 'outage', 'remedy'] : ['done', 'remedy']);
       },
       600_000,
     );
@@ -191,7 +190,7 @@ describeWithPostgres('in Postgres', () => {
         let left = changes;
         const around = async (run: () => Promise<unknown>, sql: string) => {
           const result = await run();
-          if (/^(?:COMMIT|ALTER)/.test(sql) && (left -= 1) === -1) {
+          if (/^(?:COMMIT|VACUUM)/.test(sql) && (left -= 1) === -1) {
             await fixture.endSessions();
           }
           return result;
@@ -220,7 +219,7 @@ describeWithPostgres('in Postgres', () => {
     const dump = await server.connect();
     try {
       await dump.query(`BEGIN ISOLATION LEVEL REPEATABLE READ; LOCK ${fixture.schema}.log_batch IN ACCESS SHARE MODE`);
-      await purge(stores);
+      await erase(stores);
       expect(stores.log.protection).toMatchObject({
         erasedIndex: eraseIndex,
         hasRemnants: true,
@@ -234,7 +233,7 @@ describeWithPostgres('in Postgres', () => {
     } finally {
       await dump.end();
     }
-    await purge(stores);
+    await erase(stores);
     expect([stores.log.protection?.hasRemnants, await fixture.shows('CANARY-OLD'), fixture.failures]).toEqual([
       false,
       false,

@@ -260,6 +260,9 @@ export class SimProcess {
   }
 
   private maybePurge(): void {
+    if (this.phase === 'running' && this.stateMachine.erasedIndex > this.loop.purgeIndex) {
+      this.submit({ type: 'purge' });
+    }
     const index = this.loop.purgeIndex;
     if (index > this.purgedIndex && this.phase === 'running') {
       this.purgedIndex = index;
