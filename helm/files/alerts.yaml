@@ -44,11 +44,14 @@
     summary: '{{ $labels.peer }} lags behind the leader of raftdb by {{ $value }} entries'
     description: It is over 10,000 entries behind. Unless it is joining, its disk, CPU or network cannot keep up with the writes.
 - alert: RaftdbLeaderChangesOften
-  expr: max by (namespace, job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m])) > 4
+  expr: >-
+    (max by (namespace, job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m])) > 4)
+    unless max by (namespace, job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m]))
+    - sum by (namespace, job) (increase(raftdb_raft_scrub_transfers_total{SELECTOR}[15m])) <= 4
   labels: { severity: warning }
   annotations:
     summary: The leader of raftdb changes often
-    description: It has changed more than four times in 15 minutes, and writes pause at each change. Check CPU, disks and network. On slow links, raise election-timeout-ms.
+    description: It has changed more than four times in 15 minutes, apart from the transfers for erases, and writes pause at each change. Check CPU, disks and network. On slow links, raise election-timeout-ms.
 - alert: RaftdbStateDiverged
   expr: raftdb_state_divergences{SELECTOR} > 0
   labels: { severity: critical }

@@ -42,6 +42,11 @@ const cases: [alert: string, firing: Series, quiet: Series][] = [
   ['MemberSilent', { raftdb_peer_lag_entries: 5 }, { raftdb_peer_lag_entries: 5, raftdb_peer_last_contact_seconds: 0 }],
   ['MemberLags', ...oneValue('raftdb_peer_lag_entries', 10_001, 9000)],
   ['LeaderChangesOften', ...oneValue('raftdb_raft_leader_changes_total', '0+1x90', '9+0x85 1 2 3 3 3')],
+  [
+    'LeaderChangesOften',
+    { raftdb_raft_leader_changes_total: '0+5x90', raftdb_raft_scrub_transfers_total: '0+4x90' },
+    { raftdb_raft_leader_changes_total: '0+5x90', raftdb_raft_scrub_transfers_total: '0+5x90' },
+  ],
   ['StateDiverged', ...oneValue('raftdb_state_divergences', 1, 0)],
   [
     'StoreNearlyFull',
