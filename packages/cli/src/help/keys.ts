@@ -53,13 +53,13 @@ Examples:
 
 export const eraseHelp = `
 Before you erase:
-  Overwrite or delete the key first, because its current value stays. The history of all keys then
-  begins at that change. docs/guides/secrets.md says which copies an erase cannot reach.
+  Overwrite or delete the key first, because its current value stays. docs/guides/secrets.md says
+  which copies an erase cannot reach.
 
 Exit code:
-  erase exits with 1 and names the members that have not cleared their log and snapshots within
-  --wait. It also warns with REMNANTS of copies in free space or in data that were set aside, which
-  does not affect the exit code.
+  0 means that the values have left the files of every member. With 1, erase says what remains and
+  what to do. With 3, the store knows no such key; the members have scrubbed their files anyway.
+  Without --wait, erase waits up to 30 minutes, but only one for a member that is down or held up.
 
 Example:
   raftctl erase app/color --yes`;
