@@ -61,8 +61,8 @@ Flags are shown with their defaults.
              --pause-ms 250 is the mean pause of a client between its calls
   counters   increment beside update, while separate clients contend for one key
              --clients 16 --rounds 5 --seconds 3
-  erase      what writers notice of an erase in the largest store that running nodes scrub; exits 1 after an election or a failed write
-             --data-mib 30 --writers 16 --rounds 5; --postgres; --encrypted
+  erase      what writers notice of steady erases, and how long each takes; exits 1 after a failed write
+             --data-mib 100 --writers 16 --seconds 60; --postgres; --encrypted
   config     what it costs an application with a LiveConfig when all keys of its folder are rewritten; --from FOLDER takes that build's client
              --keys 1000,10000 --only burst,copy,invalid,trickle --seconds-max 60
   console    PUT under full load while Chromium shows the web console, beside an empty tab

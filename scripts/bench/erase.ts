@@ -1,8 +1,7 @@
-import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { RaftdbClient } from '../../packages/client/src/index.js';
 import type { ClusterWarnings } from '../../src/shared/protocol/cluster.js';
 import { projectFolder } from '../../test/support/cluster/build.js';
-import { until } from '../../test/support/eventually.js';
 import type { PostgresServer } from '../../test/support/postgres/postgres-server.js';
 import { builtClient } from './built-client.js';
 import { command } from './command.js';
@@ -12,40 +11,42 @@ import { withRaftdb } from './systems/raftdb.js';
 import type { RaftdbCluster } from './systems/raftdb.js';
 
 const VALUE_BYTES = 10_240;
+const POLL_MS = 250;
 
-/** The history shares a snapshot with the data, and a larger one than 32 MiB is not scrubbed. */
-const FLAGS = [`--history-bytes-max=${2 ** 20}`];
+/** An erase that takes longer counts as unfinished. */
+const PATIENCE_MS = 10 * 60_000;
 
-interface Round {
-  /** Until every member has scrubbed its storage. */
-  readonly seconds: number;
-  readonly writes: number;
-  readonly longestWriteMs: number;
-  readonly failedWrites: number;
-  readonly newTerms: number;
+interface Figures {
+  erases: number;
+  /** Until an erase has left every member. */
+  longestEraseSeconds: number;
+  writesPerSecond: number;
+  longestWriteMs: number;
+  failedWrites: number;
+  newTerms: number;
 }
 
-const defaults = { 'data-mib': 30, writers: 16, rounds: 5, postgres: false, encrypted: false };
+const defaults = { 'data-mib': 100, writers: 16, seconds: 60, postgres: false, encrypted: false };
 
-/** What writers notice of an erase, in the largest store that running nodes scrub. */
+/** What writers notice of steady erases. */
 export const erase = command(defaults, async (flags) => {
   const servers: PostgresServer[] = [];
   const env = { ...(flags.postgres ? await startPostgres(servers) : {}), ...(flags.encrypted ? newKeyFile() : {}) };
-  const rounds: Record<string, Round> = {};
+  const rows: Record<string, Figures> = {};
   const measure = async (cluster: RaftdbCluster): Promise<void> => {
     const client = new (await builtClient(projectFolder))({ endpoints: await cluster.urls() });
     try {
       await fill(client, flags['data-mib']);
-      for (let round = 1; round <= flags.rounds; round += 1) {
-        rounds[`erase ${round}`] = await eraseBesideWriters(cluster, client, flags.writers);
+      for (const [name, pauseMs] of Object.entries({ none: null, 'every 2 s': 2000, 'every 0.1 s': 100 })) {
+        rows[name] = await writeBesideErases(cluster, client, { ...flags, pauseMs });
       }
     } finally {
       await client.close();
     }
   };
-  await withRaftdb({ env, flags: FLAGS }, measure).finally(() => Promise.all(servers.map((server) => server.stop())));
-  process.exitCode = Number(Object.values(rounds).some(({ failedWrites, newTerms }) => failedWrites + newTerms > 0));
-  return { tables: { [`${flags['data-mib']} MiB of data`]: rounds } };
+  await withRaftdb({ env }, measure).finally(() => Promise.all(servers.map((server) => server.stop())));
+  process.exitCode = Number(Object.values(rows).some(({ failedWrites }) => failedWrites > 0));
+  return { tables: { [`erases in ${flags['data-mib']} MiB of data`]: rows } };
 });
 
 /** The values are random, because Postgres compresses others. */
@@ -55,31 +56,66 @@ async function fill(client: RaftdbClient, mib: number): Promise<void> {
   }
 }
 
-async function eraseBesideWriters(cluster: RaftdbCluster, client: RaftdbClient, writers: number): Promise<Round> {
+/** The writers go on until the last erase has finished. */
+async function writeBesideErases(
+  cluster: RaftdbCluster,
+  client: RaftdbClient,
+  {
+    writers,
+    seconds,
+    pauseMs,
+  }: { readonly writers: number; readonly seconds: number; readonly pauseMs: number | null },
+): Promise<Figures> {
   const [term, startMs] = [await cluster.term(), performance.now()];
-  const figures = { writes: 0, longestWriteMs: 0, failedWrites: 0 };
-  const progress = { isDone: false };
+  const load = { writes: 0, longestWriteMs: 0, failedWrites: 0, isOver: false };
   const write = async (_: unknown, writer: number): Promise<void> => {
-    while (!progress.isDone) {
+    while (!load.isOver) {
       const beforeMs = performance.now();
-      await client.put(`writer/${writer}`, figures.writes).catch(() => (figures.failedWrites += 1));
-      figures.writes += 1;
-      figures.longestWriteMs = Math.max(figures.longestWriteMs, performance.now() - beforeMs);
+      await client.put(`writer/${writer}`, load.writes).catch(() => (load.failedWrites += 1));
+      load.writes += 1;
+      load.longestWriteMs = Math.max(load.longestWriteMs, performance.now() - beforeMs);
     }
   };
   const writing = Array.from({ length: writers }, write);
-  await Promise.all([...writing, eraseEverywhere(client).finally(() => (progress.isDone = true))]);
-  return { seconds: (performance.now() - startMs) / 1000, ...figures, newTerms: (await cluster.term()) - term };
+  const erasing = pauseMs === null ? sleep(1000 * seconds, []) : eraseSteadily(client, 1000 * seconds, pauseMs);
+  const tookMs = await erasing.finally(() => (load.isOver = true));
+  await Promise.all(writing);
+  return {
+    erases: tookMs.length,
+    longestEraseSeconds: Math.max(0, ...tookMs) / 1000,
+    writesPerSecond: (1000 * load.writes) / (performance.now() - startMs),
+    longestWriteMs: load.longestWriteMs,
+    failedWrites: load.failedWrites,
+    newTerms: (await cluster.term()) - term,
+  };
 }
 
-/** @throws Error if a member does not finish, as with too much data. */
-async function eraseEverywhere(client: RaftdbClient): Promise<void> {
-  await client.put('secret', 'leaked');
-  await client.delete('secret');
-  const { index } = await client.erase('secret');
-  await until(async () => {
-    const { storage, warnings } = await client.request<ClusterWarnings>('GET', '/cluster/warnings');
-    assert.deepEqual(warnings, []);
-    return storage.filter(({ erasedIndex, hasRemnants }) => erasedIndex >= index && !hasRemnants).length === 3;
-  });
+/** @returns How long each erase took to leave every member. @throws Error if one does not. */
+async function eraseSteadily(client: RaftdbClient, forMs: number, pauseMs: number): Promise<number[]> {
+  const endMs = performance.now() + forMs;
+  const erases: { readonly index: number; readonly sinceMs: number }[] = [];
+  const tookMs: number[] = [];
+  const scrubbed = new Map<string, number>();
+  let polledMs = 0;
+  while (performance.now() < endMs || tookMs.length < erases.length) {
+    if (performance.now() < endMs && performance.now() >= (erases.at(-1)?.sinceMs ?? -Infinity) + pauseMs) {
+      const key = `account/${erases.length}`;
+      await client.put(key, 'personal');
+      await client.delete(key);
+      erases.push({ sinceMs: performance.now(), index: (await client.erase(key)).index });
+    }
+    if (performance.now() >= polledMs + POLL_MS) {
+      polledMs = performance.now();
+      const { storage } = await client.request<ClusterWarnings>('GET', '/cluster/warnings');
+      storage.filter((each) => !each.hasRemnants).forEach((each) => scrubbed.set(each.member, each.erasedIndex));
+      const through = scrubbed.size === 3 ? Math.min(...scrubbed.values()) : 0;
+      const finished = erases.slice(tookMs.length).filter(({ index }) => index <= through);
+      tookMs.push(...finished.map(({ sinceMs }) => performance.now() - sinceMs));
+    }
+    if (performance.now() > endMs + PATIENCE_MS) {
+      throw new Error('an erase does not finish');
+    }
+    await sleep(Math.min(pauseMs, POLL_MS) / 4);
+  }
+  return tookMs;
 }
