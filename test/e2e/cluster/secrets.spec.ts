@@ -40,7 +40,7 @@ it('raftctl erase asks, names an absent member, and succeeds once the value has 
 
   expect(await raftctl('erase db')).toMatchObject({
     code: 2,
-    errors: expect.stringMatching(/"db", and the history of all keys before revision 2\..* --yes/),
+    errors: expect.stringMatching(/all earlier values of "db"\. .* --yes/),
   });
   expect(await raftctl('erase db --yes --wait 1ms')).toMatchObject({
     code: 1,
@@ -50,14 +50,14 @@ it('raftctl erase asks, names an absent member, and succeeds once the value has 
   absent.start();
   expect(await raftctl('erase db --yes')).toMatchObject({
     code: 0,
-    out: expect.stringContaining('begins at revision 2'),
+    out: expect.stringContaining('from every member'),
   });
   expect(cluster.nodes.map(({ dataDir }) => folderShows(dataDir, 'LEAKED'))).toEqual([false, false, false]);
   await until(() => /"action":"erase".*"db"/.test(readFileSync(`${leader.dataDir}.audit`, 'utf8')));
   expect(await raftctl('erase bd --yes')).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(/^No earlier values of "bd" are left/),
-    errors: expect.stringContaining('Check its spelling'),
+    code: 3,
+    out: '',
+    errors: expect.stringMatching(/"bd" is unknown.* Check its spelling.*\nEvery member has scrubbed/),
   });
 });
 
