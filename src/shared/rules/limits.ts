@@ -6,6 +6,10 @@ export const valueBytesMax = 16 * 1024 * 1024;
 /** Maximum nesting depth of the arrays and objects in a value. */
 export const valueDepthMax = 128;
 
+/** Shortest and longest lifetime, in milliseconds. */
+export const ttlMsMin = 1000;
+export const ttlMsMax = 365 * 24 * 3_600_000;
+
 /** Most operations of a transaction, those of inner ones included. */
 export const transactionOperationsMax = 128;
 

@@ -1,6 +1,7 @@
 import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
-import { isKept, ttlMsMax, ttlMsMin } from './lifetimes.js';
+import { ttlMsMax, ttlMsMin } from '../../shared/rules/limits.js';
+import { isKept } from './lifetimes.js';
 import type { LeaseCommand } from './commands.js';
 import type { LeaseId, Lifetime, PutLifetime } from './lifetimes.js';
 

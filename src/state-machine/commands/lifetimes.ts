@@ -42,9 +42,5 @@ export function shownLifetime(lifetime: PutLifetime | undefined): Lifetime | nul
   return lifetime !== undefined && 'ttlMs' in lifetime && lifetime.ttlMs < 0 ? { ttlMs: 0 } : (lifetime ?? null);
 }
 
-/** Shortest and longest lifetime, in milliseconds. */
-export const ttlMsMin = 1000;
-export const ttlMsMax = 365 * 24 * 3_600_000;
-
 /** Most keys that one lease can have: they are deleted in one revision. */
 export const keysPerLeaseMax = 10_000;

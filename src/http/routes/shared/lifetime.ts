@@ -1,5 +1,5 @@
 import { durationMs } from '../../../shared/lib/duration.js';
-import { ttlMsMax, ttlMsMin } from '../../../state-machine/index.js';
+import { ttlMsMax, ttlMsMin } from '../../../shared/rules/limits.js';
 import type { LeaseId, Lifetime } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
