@@ -15,8 +15,11 @@ import type { BackupContents, Token } from '../state-machine/index.js';
  *              level u53; in form 3 whether tokens were required u8, and their number u32
  *   token      see auth-codec.ts
  *   schemas    see schema-codec.ts
- *   keys       in byte order, each key text, value text, createRevision u53, modRevision u53, version u53
+ *   keys       in byte order, see key-record.ts; an expiry is in Unix time, or in log time if it is below `unixTimeMsMin` (ADR 5)
  */
+
+/** The year 2001 in Unix time. Log time starts at 0, and would need 31 years to get here. */
+export const unixTimeMsMin = 1e12;
 
 /** Versions of the form above: a store at level 0 has the first, any other the second, and one with tokens, or of a cluster that requires them, the third. A reader refuses a newer one. */
 export const backupFormats = { plain: 1, levelled: 2, withTokens: 3 } as const;
@@ -41,7 +44,7 @@ export interface BackupHeader {
   readonly keyCount: number;
   /** Of the store when it was made. At most {@link backupLevelMax}, or `tokenBackupLevel` with tokens. */
   readonly level: number;
-  /** For people: milliseconds since 1970 by the clock of the node that made it. */
+  /** Milliseconds since 1970 by the clock of the node that made it. */
   readonly createdMs: number;
   /** False also for a backup without tokens from before version 0.9.0. */
   readonly requiresTokens: boolean;

@@ -14,7 +14,7 @@ import {
   tokensMax,
 } from '../state-machine/index.js';
 import type { Schema, Token } from '../state-machine/index.js';
-import { ageEncodingOf, backupFormats, backupMagic, lengthBytes, preambleBytes } from './backup-file.js';
+import { ageEncodingOf, backupFormats, backupMagic, lengthBytes, preambleBytes, unixTimeMsMin } from './backup-file.js';
 import type { BackupHeader } from './backup-file.js';
 
 const digestBytes = 32;
@@ -22,10 +22,11 @@ const digestBytes = 32;
 /** How every message begins. */
 const refusal = 'the backup cannot be used';
 
-/** Gets what the reader neither yields nor keeps. */
-interface BackupListener {
+interface ReaderOptions {
+  /** The Unix time of the restore. Without it, all keys with a TTL are left out. */
+  readonly nowMs?: number;
   readonly onToken?: (token: Token) => void;
-  /** A key with a lease or a time to live. */
+  /** A key that had a lease, or whose TTL has ended or is unknown. */
   readonly onLeftOut?: (key: string) => void;
 }
 
@@ -49,7 +50,7 @@ export class BackupReader {
   private leftOutKeys = 0;
   private sum = new Uint8Array(0);
 
-  constructor(private readonly listener: BackupListener = {}) {}
+  constructor(private readonly options: ReaderOptions = {}) {}
 
   /** Null before it was read. */
   get header(): BackupHeader | null {
@@ -61,7 +62,7 @@ export class BackupReader {
     return this.keys;
   }
 
-  /** Keys so far that had a lease or a time to live: their records are left out. */
+  /** Keys so far whose records are left out. */
   get leftOut(): number {
     return this.leftOutKeys;
   }
@@ -71,7 +72,11 @@ export class BackupReader {
     return this.sum;
   }
 
-  /** Takes the next piece. The generator must be run to its end. @returns The blocks of keys that it completes. */
+  /**
+   * Takes the next piece. The generator must be run to its end.
+   *
+   * @returns The blocks of keys that it completes. Their expiries count from `nowMs`.
+   */
   *add(bytes: Uint8Array): Generator<Uint8Array, void> {
     for (const piece of this.collector.add(bytes)) {
       const keys = this.takeOrRefuse(piece);
@@ -152,7 +157,7 @@ export class BackupReader {
       const reader = new ByteReader(block);
       const token = readToken(reader);
       reader.end();
-      this.listener.onToken?.(token);
+      this.options.onToken?.(token);
       this.tokensLeft -= 1;
       return null;
     }
@@ -160,7 +165,10 @@ export class BackupReader {
       this.schemas = restorableSchemas(block);
       return null;
     }
-    const { records, keyCount, leftOut, usedBytes } = restorableOf(block, this.found, this.listener.onLeftOut);
+    const { nowMs = Infinity, onLeftOut } = this.options;
+    // A clock that is behind must not lengthen a TTL, nor take a log time for a future one.
+    const moment = { nowMs: Math.max(nowMs, this.found.createdMs, unixTimeMsMin), onLeftOut };
+    const { records, keyCount, leftOut, usedBytes } = restorableOf(block, this.found, moment);
     this.usedBytes += usedBytes;
     this.keys += keyCount;
     this.leftOutKeys += leftOut;
@@ -173,18 +181,25 @@ export class BackupReader {
   }
 }
 
+export interface BackupKey {
+  readonly key: string;
+  readonly value: Uint8Array;
+  readonly isBytes: boolean;
+  /** The time that it has left; null if it is permanent. */
+  readonly ttlMs: number | null;
+}
+
 /**
  * The keys of a block, with views of their values.
  *
  * @param block - From a {@link BackupReader}, which has checked it against the revision and the level of the backup.
  */
-export function* keysIn(
-  block: Uint8Array,
-): Generator<{ readonly key: string; readonly value: Uint8Array; readonly isBytes: boolean }, void> {
+export function* keysIn(block: Uint8Array): Generator<BackupKey, void> {
   const record = new RecordReader(block, { revision: Infinity, level: Infinity });
   while (!record.isAtEnd) {
     record.next();
-    yield { key: record.key, value: record.value, isBytes: record.extra?.isBytes === true };
+    const { key, value, extra } = record;
+    yield { key, value, isBytes: extra?.isBytes === true, ttlMs: extra?.expiresMs ?? null };
   }
 }
 

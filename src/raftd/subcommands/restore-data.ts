@@ -68,7 +68,8 @@ async function readBackup(
 ): Promise<{ store: KeyValueStore; steps: RestoreSteps }> {
   const { size } = await stat(file).catch(unreadable);
   const store = new KeyValueStore();
-  const steps = new RestoreSteps('restore', { bump, storeRevision: 0, base: lowestBase(bump, Date.now()) });
+  const nowMs = Date.now();
+  const steps = new RestoreSteps('restore', { bump, storeRevision: 0, base: lowestBase(bump, nowMs) }, nowMs);
   const progress = startProgress(size);
   let index = 0;
   const apply = <C extends Command>(command: C, handlers: ResultHandlers<ResultKindOf<C>, void>): void => {

@@ -9,6 +9,7 @@ import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
+import { logEpochMs } from './log-epoch.js';
 import { MemoryGuard } from '../quota/memory-guard.js';
 import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
 import type { Token } from '../../state-machine/index.js';
@@ -72,14 +73,16 @@ export class BackupService {
       areRequired: this.store.peek().auth.tokens.required,
       all: hasTokens ? this.exportTokens(context, isSession) : null,
     };
-    const contents = this.store.backup();
-    const clusterId = this.raft.status().clusterId ?? '';
+    const { raft, store } = this;
+    const createdMs = Date.now();
+    const contents = store.backup(logEpochMs({ raft, store }, freshness.consistency, createdMs));
+    const clusterId = raft.status().clusterId ?? '';
     const { revision } = contents;
     if (isMetadataOnly) {
       contents.release();
       return { revision, clusterId, body: null };
     }
-    const body = this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents, tokens));
+    const body = this.stream(backupPieces({ clusterId, createdMs }, contents, tokens));
     const close = this.revocationMonitor.add(context, [{ access: 'admin' }], (refusal) =>
       body.destroy(accessProblem(refusal, context.client)),
     );

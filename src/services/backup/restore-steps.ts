@@ -14,12 +14,12 @@ const stepBytes = 256 * 1024;
 const restoredRevisionMax = 8e15;
 
 /**
- * Turns a backup into the commands that restore it, piece by piece.
+ * Turns a backup into the commands that restore it, piece by piece. Their expiries are those of a store whose log time is 0 at `nowMs`.
  *
  * Every method throws MalformedBytesError if the backup is damaged or incomplete.
  */
 export class RestoreSteps {
-  private readonly reader = new BackupReader();
+  private readonly reader: BackupReader;
   private blocks: Uint8Array[] = [];
   private bytes = 0;
   private chunks = 0;
@@ -28,18 +28,22 @@ export class RestoreSteps {
   /**
    * @param id - Names the restore.
    * @param revisions - The revision goes up by `bump`, above the backup's, the store's and `base`.
+   * @param nowMs - Unix time.
    */
   constructor(
     private readonly id: string,
     private readonly revisions: { readonly bump: number; readonly storeRevision: number; readonly base: number },
-  ) {}
+    nowMs: number,
+  ) {
+    this.reader = new BackupReader({ nowMs });
+  }
 
   /** Keys to restore so far. */
   get keyCount(): number {
     return this.reader.keyCount - this.reader.leftOut;
   }
 
-  /** Keys so far that are not restored: they had a lease or a time to live. */
+  /** Keys so far that are not restored. */
   get leftOut(): number {
     return this.reader.leftOut;
   }
@@ -122,7 +126,7 @@ export class RestoreSteps {
 export function leftOutText(count: number): string {
   return count === 0
     ? ''
-    : `; ${counted(count, 'key')} with a lease or a time to live ${count === 1 ? 'was' : 'were'} left out`;
+    : `; ${counted(count, 'key')} with a lease or an expired or unknown TTL ${count === 1 ? 'was' : 'were'} left out`;
 }
 
 /** Why a step of a restore was refused. The keys stay as they were. */

@@ -15,6 +15,7 @@ import { sizeText } from '../../shared/lib/size-text.js';
 import { NodeLifecycle } from '../../platform/lifecycle/node-lifecycle.js';
 import { AuditLog } from '../auth/audit-log.js';
 import { RevocationMonitor } from '../auth/revocation-monitor.js';
+import { RestoreClock } from './restore-clock.js';
 import { leftOutText, refusalTexts, RestoreSteps } from './restore-steps.js';
 import type { StagingStep } from './restore-steps.js';
 import { Problem } from '../context/problem.js';
@@ -64,6 +65,7 @@ export interface RestoreOptions {
 interface Upload extends RestoreOptions {
   /** With it, `begin` looks for the record of an earlier `commit`. Null if the request does not expire. */
   readonly lookup: Idempotency | null;
+  readonly clock: RestoreClock;
 }
 
 /** Why nothing more is staged: the quota is exhausted, or the idempotency key has a record already. */
@@ -105,9 +107,11 @@ export class RestoreService {
     const id = randomUUID();
     // An invalid idempotency key is refused before the body is read.
     const idempotency = this.idempotency(options, id, placeholderDigest);
-    const upload = { ...options, lookup: expiry === undefined ? null : idempotency };
+    const clock = new RestoreClock(this.store);
+    const upload = { ...options, clock, lookup: expiry === undefined ? null : idempotency };
     const { bump } = options;
-    const steps = new RestoreSteps(id, { bump, storeRevision: this.raft.status().revision, base: baseNow(bump) });
+    const revisions = { bump, storeRevision: this.raft.status().revision, base: baseNow(bump) };
+    const steps = new RestoreSteps(id, revisions, clock.startMs);
     this.isBusy = true;
     try {
       const did = { action: 'restore', on: {} };
@@ -146,14 +150,13 @@ export class RestoreService {
    * @returns The revision with the restored keys.
    */
   private async run(context: RequestContext, steps: RestoreSteps, upload: Upload): Promise<number> {
-    const { body, lookup } = upload;
     let stopped: StagingEnd | null = null;
     let shownMs = performance.now();
-    for await (const piece of this.bodyPieces(context, body)) {
+    for await (const piece of this.bodyPieces(context, upload.body)) {
       const completed = [...steps.add(piece)];
       await this.requireProtection(steps, upload);
       for (const step of completed) {
-        stopped ??= await this.stage(context, step, lookup);
+        stopped ??= await this.stage(context, step, upload);
       }
       if (performance.now() - shownMs > progressMs) {
         shownMs = performance.now();
@@ -168,7 +171,7 @@ export class RestoreService {
           restoreRefused: refuseWith(stopped === 'STORAGE_FULL' ? () => this.tooLarge(steps) : refusal),
         });
       }
-      stopped ??= await this.stage(context, step, lookup);
+      stopped ??= await this.stage(context, step, upload);
     }
     throw new Error('a restore ends with its commit');
   }
@@ -222,8 +225,11 @@ export class RestoreService {
   private async stage(
     context: RequestContext,
     command: StagingStep,
-    lookup: Upload['lookup'],
+    { lookup, clock }: Upload,
   ): Promise<StagingEnd | null> {
+    if (command.step === 'chunk') {
+      clock.toLogTime(command.records);
+    }
     const step = { idempotency: command.step === 'begin' ? lookup : null, command };
     const handlers = { staged: () => null, restoreRefused: refuseWith(refusal) };
     return this.send<StagingStep, null>(context, step, handlers).catch((error: unknown) => {

@@ -9,6 +9,9 @@ export const checkIntervalMs = 250;
  */
 const advanceIntervalMs = 1000;
 
+/** How far the time of a current state is behind that of its leader while anything can expire, in milliseconds. */
+export const stateLagMsMax: number = advanceIntervalMs + checkIntervalMs;
+
 /** A check that is late by more than this many milliseconds indicates that the process was paused. */
 const pauseMs = 250;
 

@@ -172,7 +172,7 @@ export interface LockPage<Value = unknown> {
 /** A backup that was restored. */
 export interface Restored extends Written {
   readonly keys: number;
-  /** Keys that had a lease or a time to live. */
+  /** Keys that had a lease, or whose TTL has expired or is unknown. A retry counts them again. */
   readonly leftOut: number;
 }
 

@@ -11,7 +11,7 @@ export type { FollowedChange } from './history-reader.js';
 export type { Horizon, KeyScope } from './horizon.js';
 export type { PendingView } from './pending-view.js';
 export { keyCost, recordCost, writesExtra, writtenCost } from './records/key-cost.js';
-export { isForGood, RecordReader } from './records/key-record.js';
+export { isForGood, RecordReader, shiftExpiries } from './records/key-record.js';
 export type { LockHolder } from './records/lock-holders.js';
 export type { FrozenKeys } from './records/versioned-map.js';
 export type { StagedKeys } from './staged-keys.js';

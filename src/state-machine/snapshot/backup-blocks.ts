@@ -2,9 +2,9 @@ import { ByteReader, ByteWriter, encodeText, MalformedBytesError, requireUtf8 } 
 import { bytesLevel } from '../commands/levels.js';
 import { readSchemas, writeSchemas } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
-import { valueBytesMax, valueDepthMax } from '../../shared/rules/limits.js';
+import { ttlMsMax, valueBytesMax, valueDepthMax } from '../../shared/rules/limits.js';
 import { scanValue } from '../../shared/lib/json/json-scanner.js';
-import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
+import { isForGood, recordCost, RecordReader, shiftExpiries } from '../keyspace/index.js';
 import { keyBytesMax } from '../../shared/rules/keys.js';
 import type { FrozenKeys } from '../keyspace/index.js';
 
@@ -25,31 +25,38 @@ export interface BackupContents {
   readonly schemas: readonly Schema[];
 }
 
-/** Writes all keys into blocks. Each block is created when the caller takes it. */
-export function* keyBlocks(keys: FrozenKeys): Generator<Uint8Array, void> {
+/** Writes all keys into blocks, and adds `epochMs` to their expiries. Each block is created when the caller takes it. */
+export function* keyBlocks(keys: FrozenKeys, epochMs: number): Generator<Uint8Array, void> {
   let writer: ByteWriter | null = null;
   for (const record of keys.records()) {
     writer ??= new ByteWriter(2 * blockBytes);
     writer.raw(record);
     if (writer.size >= blockBytes) {
-      yield writer.finish();
+      yield shiftExpiries(writer.finish(), epochMs);
       writer = null;
     }
   }
   if (writer !== null) {
-    yield writer.finish();
+    yield shiftExpiries(writer.finish(), epochMs);
   }
 }
 
 /** What a restore takes of a block. */
 export interface RestorableBlock {
-  /** Records of the keys that stay for good. */
+  /** Records of the keys to restore. An expiry is replaced by the time that is left until it. */
   readonly records: Uint8Array;
   readonly keyCount: number;
-  /** How many of them are left out: they had a lease or a time to live, which mean nothing any more. */
+  /** How many of them are left out: they had a lease, or have no time left. */
   readonly leftOut: number;
   /** What `records` count towards the quota. */
   readonly usedBytes: number;
+}
+
+interface RestoreMoment {
+  /** By the clock of the block's expiries. */
+  readonly nowMs: number;
+  /** Called with each key that is not restored. */
+  readonly onLeftOut?: ((key: string) => void) | undefined;
 }
 
 /**
@@ -57,13 +64,12 @@ export interface RestorableBlock {
  * bytes. Responses embed such a text unchecked.
  *
  * @param store - Revision and level of the store that the block was written from.
- * @param onLeftOut - Called with each key that had a lease or a time to live.
  * @throws MalformedBytesError if the block holds anything else.
  */
 export function restorableOf(
   block: Uint8Array,
   store: { readonly revision: number; readonly level: number },
-  onLeftOut?: (key: string) => void,
+  { nowMs, onLeftOut }: RestoreMoment,
 ): RestorableBlock {
   const reader = new RecordReader(block, store);
   const kept = new ByteWriter(block.length);
@@ -80,7 +86,7 @@ export function restorableOf(
       throw new MalformedBytesError('a lock holder has no lease');
     }
     keyCount += 1;
-    if (isForGood(reader.extra)) {
+    if (isForGood(reader.extra) || hasTimeLeft(reader, nowMs)) {
       usedBytes += recordCost(reader);
       kept.raw(block.subarray(reader.start, reader.end));
     } else {
@@ -88,7 +94,7 @@ export function restorableOf(
       onLeftOut?.(reader.key);
     }
   }
-  return { records: leftOut === 0 ? block : kept.finish(), keyCount, leftOut, usedBytes };
+  return { records: shiftExpiries(kept.finish(), -nowMs), keyCount, leftOut, usedBytes };
 }
 
 export function schemaBlock(schemas: readonly Schema[]): Uint8Array {
@@ -106,6 +112,12 @@ export function restorableSchemas(block: Uint8Array): Schema[] {
     requireJson(encodeText(text));
   }
   return schemas;
+}
+
+/** No store writes an expiry beyond the longest TTL, and one could overflow in log time. */
+function hasTimeLeft({ extra }: RecordReader, nowMs: number): boolean {
+  const leftMs = (extra?.expiresMs ?? 0) - nowMs;
+  return extra?.lease === null && leftMs > 0 && leftMs <= ttlMsMax;
 }
 
 function requireJson(value: Uint8Array): void {

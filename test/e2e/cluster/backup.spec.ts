@@ -2,6 +2,7 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { Item } from '../../../src/shared/protocol/answers.js';
 import { freePorts } from '../../support/ports.js';
 import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
 import { read } from '../../support/http/http-client.js';
@@ -29,6 +30,7 @@ beforeAll(async () => {
     const { status } = await leader.json('/key', { method: 'POST', body: JSON.stringify(Object.fromEntries(entries)) });
     expect(status).toBe(200);
   }
+  await leader.json('/key/k0?ttl=24h', { method: 'PUT', body: '1' });
 });
 
 afterAll(async () => {
@@ -59,6 +61,13 @@ async function put(node: NodeProcess, key: string): Promise<number> {
   return (await node.json(`/key/${key}`, { method: 'PUT', body: '1' })).status;
 }
 
+/** Of the one key that has a TTL, rounded up. */
+async function hoursLeft(node: NodeProcess): Promise<number> {
+  const { body } = await node.json('/key?limit=1');
+  const [item] = (body as { items: readonly Item[] }).items;
+  return Math.ceil((item?.remainingMs ?? NaN) / 3_600_000);
+}
+
 function restoreData(file: string, ...args: readonly string[]): Promise<{ code: number; output: string }> {
   return raftd(['restore', file, ...args]);
 }
@@ -82,6 +91,7 @@ describe('a running cluster', () => {
     for (const node of cluster.nodes) {
       expect(await read(node, 'k1000', 'consistent')).toBe(`${'x'.repeat(200)}1000`);
       expect(await read(node, 'later', 'consistent')).toBeUndefined();
+      expect(await hoursLeft(node)).toBe(24);
       expect(await read(node, 'meanwhile', 'consistent')).toBeUndefined();
     }
     expect(new Set(await cluster.settledChecksums()).size).toBe(1);
@@ -134,6 +144,7 @@ describe('raftd restore', () => {
       await second.ready();
       for (const node of [first, second]) {
         expect(await read(node, 'k2999', 'consistent')).toBe(`${'x'.repeat(200)}2999`);
+        expect(await hoursLeft(node)).toBe(24);
         expect((await node.json('/key?limit=1')).body).toMatchObject({ revision: savedRevision + 500 });
       }
       const [old, now] = await Promise.all([cluster.view(cluster.node('node01')), cluster.view(first)]);

@@ -37,7 +37,7 @@ afterAll(async () => {
   await issuer.stop();
 });
 
-/** A restore leaves out keys with a lease or a time to live. */
+/** A restore leaves out keys with a lease, and those with a TTL if the backup has no time for them. */
 function restoredItems({ keys }: GoldenState): object[] {
   return keys
     .filter(({ key }) => !/^(leased|locks)\//.test(key))

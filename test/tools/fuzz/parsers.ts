@@ -1,4 +1,5 @@
 import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
+import { unixTimeMsMin } from '../../../src/backup-format/backup-file.js';
 import { RestoreSteps } from '../../../src/services/backup/restore-steps.js';
 import { Problem } from '../../../src/http/index.js';
 import { membersOf, valueOf } from '../../../src/http/routes/shared/key-body.js';
@@ -78,10 +79,11 @@ export function checkSnapshot(random: Random, snapshot: Buffer): void {
 
 /** A damaged backup is refused, or it gives a store with JSON or bytes values that can be written, saved and loaded. */
 export async function checkBackup(random: Random, source: KeyValueStore): Promise<void> {
+  const contents = source.backup(unixTimeMsMin);
   const file = random.chance(0.2)
-    ? mutate(random, await backupFile(source.backup()))
-    : await backupFile(alteredBackup(random, source.backup()));
-  const steps = new RestoreSteps('fuzz', { bump: revisionBump, storeRevision: 0, base: 0 });
+    ? mutate(random, await backupFile(contents))
+    : await backupFile(alteredBackup(random, contents));
+  const steps = new RestoreSteps('fuzz', { bump: revisionBump, storeRevision: 0, base: 0 }, unixTimeMsMin);
   const restore = unlessRefused(MalformedBytesError, () => [
     ...[...split(random, file)].flatMap((piece) => [...steps.add(piece)]),
     ...steps.end(),

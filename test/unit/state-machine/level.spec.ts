@@ -171,7 +171,7 @@ describe('records with more than a JSON value', () => {
   test('are damage to a restore at level 0, as they are to programs that know no other level', () => {
     const source = new VersionedMap();
     source.append({ ...recordOf(0, new Random(1)), extra: { isBytes: false, lease: 1, expiresMs: null } });
-    const [records = new Uint8Array(0)] = [...keyBlocks(source.freeze())];
+    const [records = new Uint8Array(0)] = [...keyBlocks(source.freeze(), 0)];
     const restore = (driver: Driver): CommandResult => {
       driver.apply({ kind: 'restore', id: 'x', step: 'begin', backupRevision: 2, bump: 1 });
       return driver.apply({ kind: 'restore', id: 'x', step: 'chunk', chunk: 0, records });

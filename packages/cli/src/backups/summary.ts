@@ -101,7 +101,7 @@ function summaryOfAgeFile(start: Buffer, { isWhole }: { readonly isWhole: boolea
   return { kind: 'unreadable', cause: 'encrypted', reason };
 }
 
-/** False only if it is certain that a restore of the file would bring back no key. */
+/** False only if it is certain that the file has no permanent key. */
 export function mayHaveData(summary: Summary): boolean {
   return summary.kind === 'readable' ? summary.hasData : summary.cause !== 'missing' && summary.cause !== 'notBackup';
 }

@@ -198,7 +198,15 @@ describe('backing up', () => {
     const runs = [await backUp(file, {}, empty), await backUp(series, { keep: 1 }, empty)];
     await empty.stop();
     expect(runs).toMatchObject([failed(1, /Restore it first/), failed(1, /Restore it first/)]);
-    expect((await restoreFrom(series)).out).toMatch(/Restored 2 keys.*Skipped 6/);
+    expect((await restoreFrom(series, { dryRun: true })).out).toMatch(/Would restore 8 keys.*Skipped 0/);
+    expect((await restoreFrom(series)).out).toMatch(/Restored 8 keys.*Skipped 0/);
+  });
+
+  it('counts a backup with only expiring keys as empty', async () => {
+    await backUp(file);
+    await cli.clear();
+    await cli.client.put('sent', true, { ttl: '1h' });
+    expect(await backUp(file)).toMatchObject(failed(1, /no permanent keys/));
   });
 
   it('writes plain backups that version 0.5.0 reads', async () => {

@@ -24,7 +24,10 @@ const restoredSchema = z
       .int()
       .meta({ description: 'The new revision of the store and of every restored key, higher than any before.' }),
     keys: z.int().meta({ description: 'Number of keys restored.' }),
-    leftOut: z.int().meta({ description: 'Number of keys skipped because they had a lease or a time to live.' }),
+    leftOut: z.int().meta({
+      description:
+        'Number of keys skipped because they had a lease, or their TTL has expired or is unknown. A retry counts them again.',
+    }),
   })
   .meta({ id: 'RestoreResult' });
 
@@ -81,7 +84,7 @@ export function ApiRestore(): MethodDecorator {
     ApiOperation({
       summary: 'Restore a backup, replacing all keys',
       description:
-        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is at least `bump-revision` above that of the store and of the backup. Tokens stay as they are. A restore only has to begin before its expiry. It can then finish for as long as it never stalls for ten minutes and no other restore begins.',
+        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is at least `bump-revision` above that of the store and of the backup. A key with a TTL gets the time that it had left, less the age of the backup. Tokens stay as they are. A restore only has to begin before its expiry. It can then finish for as long as it never stalls for ten minutes and no other restore begins.',
     }),
     ApiConsumes('application/octet-stream'),
     ApiBody({

@@ -147,6 +147,19 @@ export function recordLengthAt(view: DataView, offset: number): number {
   return valueStart - offset + view.getUint32(valueStart - lengthBytes) + 3 * numberBytes + extraBytesOf(keyHead);
 }
 
+/** Moves the expiries of valid, consecutive records in place, but not below 0. @returns `records`. */
+export function shiftExpiries(records: Uint8Array, byMs: number): Uint8Array {
+  const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
+  for (let start = 0; start < records.length;) {
+    const end = start + recordLengthAt(view, start);
+    if (flagOf(view.getUint32(start), hasExpiry) === 1) {
+      writeU53(view, end - numberBytes, Math.max(0, readU53(view, end - numberBytes) + byMs));
+    }
+    start = end;
+  }
+  return records;
+}
+
 /** Length of a key in bytes, from the u32 before it. */
 export function keyLengthOf(keyHead: number): number {
   return keyHead & keyLengthMask;

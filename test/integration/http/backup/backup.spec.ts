@@ -159,7 +159,7 @@ describe('a restore', () => {
     expect(http.store.revision()).toBe(0);
   });
 
-  it('leaves out what goes by itself, and ends all leases', async () => {
+  it('leaves out locks and keys on leases, and ends all leases', async () => {
     const send = (method: 'POST' | 'GET', url: string, payload?: object) =>
       http.app.inject({ method, url, ...(payload && { payload }) });
     const { lease } = (await send('POST', '/lease', { ttl: '30s' })).json<{ lease: string }>();
@@ -167,8 +167,8 @@ describe('a restore', () => {
     await send('POST', '/key?ttl=30s', { d: 1 });
     await send('POST', '/lock/job', { ttl: '30s' });
     await put('b', 1);
-    expect(await restore(await backup())).toMatchObject({ status: 200, body: { keys: 1, leftOut: 4 } });
-    expect(await list()).toMatchObject({ items: [{ key: 'b' }] });
+    expect(await restore(await backup())).toMatchObject({ status: 200, body: { keys: 2, leftOut: 3 } });
+    expect(await list()).toMatchObject({ items: [{ key: 'b' }, { key: 'd' }] });
     expect((await send('POST', `/lease/${lease}/keepalive`)).statusCode).toBe(404);
     expect((await send('POST', '/lock/job', { ttl: '30s' })).statusCode).toBe(200);
   });

@@ -12,7 +12,7 @@ interface Lifetime {
 
 /** Requires that each write of a counter adds one, and keeps the lease or the expiry with which the key was created. */
 export class UpdateCheck {
-  /** As created, by key and `createRevision`. */
+  /** As created, by key, `createRevision` and the latest reset, since a restore sets a new expiry. */
   private readonly lifetimes = new Map<string, Lifetime>();
 
   constructor(private readonly world: World) {}
@@ -24,10 +24,10 @@ export class UpdateCheck {
   }
 
   private compare({ key, value, version, createRevision }: Item): void {
-    const { epoch, report } = this.world;
+    const { epoch, report, resetMs } = this.world;
     const { keyspace, timeMs } = epoch.store.read();
     const { lease, ttlMs } = { lease: null, ttlMs: Infinity, ...keyspace.lifetimeOf(key) };
-    const id = `${key} ${createRevision}`;
+    const id = `${key} ${createRevision} ${resetMs}`;
     const [before, now] = [this.lifetimes.get(id), { lease, expiryMs: timeMs + ttlMs }];
     if (before === undefined) {
       this.lifetimes.set(id, now);

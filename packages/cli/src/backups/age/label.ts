@@ -10,7 +10,7 @@
 export interface Label {
   readonly clusterId: string;
   readonly revision: number;
-  /** Whether a restore would bring back a key. It skips locks and keys with a lease or TTL. */
+  /** Whether it has a permanent key. Programs write the others also to a cluster that has lost its data. */
   readonly hasData: boolean;
   readonly hasTokens: boolean;
 }

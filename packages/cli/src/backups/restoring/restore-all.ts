@@ -98,7 +98,9 @@ function report(
   if (restored !== null) {
     const { keys, revision, leftOut } = restored;
     const at = revision === undefined ? '' : ` at revision ${revision}`;
-    lines.push(`${verb} ${counted(keys, 'key')} from ${file}${at}. Skipped ${leftOut} with a lease or TTL.`);
+    lines.push(
+      `${verb} ${counted(keys, 'key')} from ${file}${at}. Skipped ${leftOut} with a lease or an expired or unknown TTL.`,
+    );
   }
   if (plan !== null) {
     const { missing, skipped } = plan;

@@ -74,7 +74,7 @@ export class StoredBackup {
 
   /** Reads all of it. @returns What a restore would bring back and skip. */
   async verify(): Promise<{ readonly keys: number; readonly leftOut: number }> {
-    const reader = new BackupReader();
+    const reader = new BackupReader({ nowMs: Date.now() });
     try {
       await reader.readAll(this.read());
     } catch (error) {
