@@ -76,7 +76,7 @@ Example:
   raftctl backups backups/`;
 
 export const restoreHelp = `
-What a full restore does, and how to choose --bump-revision, is described in
+What a full restore does, what becomes of TTLs, and how to choose --bump-revision, is described in
 docs/operations/backups.md. For series and the S3 settings, see raftctl backup --help.
 
 Locations:

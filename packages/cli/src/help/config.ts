@@ -111,8 +111,9 @@ A folder:
   keys, locks and watches are not affected.
 
   Keys that had a lease or TTL then are skipped, and keys that have one now are kept. raftctl
-  counts both. If there is no permanent key to bring back, it exits with 3 and changes nothing,
-  even with --prune. If another client creates or leases a key that is about to be restored, the
+  counts both. Only restore brings back a key with a TTL, if at least a second of it is left. If
+  there is no key to bring back, or with --prune no permanent one, the command exits with 3 and
+  changes nothing. If another client creates or leases a key that is about to be restored, the
   command stops, and you can run it again.
 
 The history:

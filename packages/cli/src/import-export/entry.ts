@@ -31,6 +31,11 @@ export function isRecovery(source: Origin): boolean {
   return source === 'history' || source === 'backup';
 }
 
+/** For messages: what the keys had that a recovery skips. */
+export function skippedLifetimes(source: Origin): string {
+  return source === 'backup' ? 'a lease or an expired or unknown TTL' : 'a lease or TTL';
+}
+
 export function isExport(source: Origin): source is Source {
   return source === 'raftdb' || source === 'etcd' || source === 'consul';
 }

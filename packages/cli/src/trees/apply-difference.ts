@@ -20,7 +20,11 @@ export async function applyDifference(
   difference: Difference,
   source: Origin,
 ): Promise<void> {
-  const guarded = new GuardedWrites(context.client, isRecovery(source) ? difference.replaced : null);
+  const guarded = new GuardedWrites(
+    context.client,
+    isRecovery(source) ? difference.replaced : null,
+    difference.deadlines,
+  );
   if (!(await maybeApplyAtOnce(context, difference, source, guarded))) {
     await applyInSteps(context, difference, source, guarded);
   }

@@ -9,11 +9,11 @@ export type KeyRevision = Pick<Item, 'key' | 'modRevision'>;
 export type Revisions = Pick<Item, 'createRevision' | 'modRevision'>;
 
 /** What an import has to do. */
-export interface Difference {
+export interface Difference extends Pick<Tree, 'deadlines'> {
   /** Of the store when it was compared. For a single key, that of its last write. */
   readonly revision: number;
   readonly added: readonly Entry[];
-  /** Includes equal values that would expire: imported keys are permanent. */
+  /** Includes equal values of which only one expires. */
   readonly changed: readonly Entry[];
   /** The revisions of the changed keys. */
   readonly replaced: ReadonlyMap<string, Revisions>;
@@ -28,7 +28,7 @@ export interface Difference {
 
 export async function differenceTo(
   client: RaftdbClient,
-  { prefix, isSingleKey, source, entries, skipped, excludes }: Tree,
+  { prefix, isSingleKey, source, entries, deadlines, skipped, excludes }: Tree,
   { prune, diff }: { readonly prune?: boolean; readonly diff?: boolean },
 ): Promise<Difference> {
   const missing = new Map(entries);
@@ -44,6 +44,8 @@ export async function differenceTo(
       previous.set(key, value);
     }
   };
+  const isUnchanged = (entry: Entry, value: unknown): boolean =>
+    deadlines?.has(entry.key) !== true && isStoredAs(entry, value, source);
   const compare = (item: Item): void => {
     const { key, createRevision, modRevision, value } = item;
     const entry = entries.get(key);
@@ -52,7 +54,7 @@ export async function differenceTo(
     if (expires && (entry === undefined ? prune === true : isRecovery(source))) {
       kept.push(key);
     } else if (entry !== undefined) {
-      if (expires || !isStoredAs(entry, value, source)) {
+      if (expires || !isUnchanged(entry, value)) {
         changed.push(entry);
         replaced.set(key, { createRevision, modRevision });
         remember(item);
@@ -72,7 +74,7 @@ export async function differenceTo(
   const overriding = others.filter((key) =>
     [...key.matchAll(/\//g)].some(({ index }) => entries.has(key.slice(0, index))),
   );
-  return { revision, added: [...missing.values()], changed, replaced, deleted, kept, overriding, previous };
+  return { revision, added: [...missing.values()], changed, replaced, deleted, kept, overriding, previous, deadlines };
 }
 
 /** A listing would need permission for the whole prefix. */

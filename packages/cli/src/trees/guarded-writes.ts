@@ -1,10 +1,17 @@
-import { transactionOperationsMax } from '../../../../src/shared/rules/limits.js';
-import type { CallOptions, Operation, RaftdbClient, TransactionCondition } from '../../../client/src/index.js';
+import { transactionOperationsMax, ttlMsMin } from '../../../../src/shared/rules/limits.js';
+import type {
+  CallOptions,
+  Operation,
+  PutOptions,
+  RaftdbClient,
+  TransactionCondition,
+} from '../../../client/src/index.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import type { WriteTarget } from '../import-export/batch-writer.js';
 import type { Difference, KeyRevision } from './difference.js';
 
 type Values = readonly (readonly [string, unknown])[];
+type Lifetime = Pick<PutOptions, 'ttl' | 'keepTtl'>;
 
 /** Writes that fail if the store no longer matches the difference that they apply. */
 export class GuardedWrites implements WriteTarget {
@@ -14,11 +21,13 @@ export class GuardedWrites implements WriteTarget {
   constructor(
     private readonly client: RaftdbClient,
     private readonly replaced: Difference['replaced'] | null,
+    private readonly deadlines: Difference['deadlines'],
   ) {}
 
-  put(key: string, value: unknown, options: CallOptions): Promise<unknown> {
+  async put(key: string, value: unknown, options: CallOptions): Promise<unknown> {
     const ifRevision = this.replaced === null ? undefined : (this.replaced.get(key)?.modRevision ?? 0);
-    return this.client.put(key, value, { ...options, ifRevision });
+    const lifetime = this.lifetimeOf(key, {});
+    return lifetime && this.client.put(key, value, { ...options, ...lifetime, ifRevision });
   }
 
   putRaw(key: string, contents: Uint8Array, options: CallOptions): Promise<unknown> {
@@ -31,8 +40,11 @@ export class GuardedWrites implements WriteTarget {
 
   /** One transaction. The keys to delete must be unchanged. */
   async commit(values: Values, deleted: readonly KeyRevision[], options: CallOptions): Promise<void> {
-    // No condition notices that a key has got a TTL since the comparison.
-    const puts = values.map(([key, value]): Operation => ({ op: 'put', key, value, keepTtl: this.replaced?.has(key) }));
+    const puts = values.flatMap(([key, value]): Operation[] => {
+      // No condition notices that a key has got a TTL since the comparison.
+      const lifetime = this.lifetimeOf(key, { keepTtl: this.replaced?.has(key) });
+      return lifetime === null ? [] : [{ op: 'put', key, value, ...lifetime }];
+    });
     const guards = values.flatMap(([key]) => this.guardsOf(key));
     const transaction = { if: [...guards, ...deleted], then: [...puts, ...deletesOf(deleted)] };
     if (!(await this.client.txn(transaction, options)).succeeded) {
@@ -41,6 +53,16 @@ export class GuardedWrites implements WriteTarget {
         exitCodes.refused,
       );
     }
+  }
+
+  /** Null if the key has less than the shortest TTL left, and so is not written. @param permanent - For a key without a deadline. */
+  private lifetimeOf(key: string, permanent: Lifetime): Lifetime | null {
+    const deadlineMs = this.deadlines?.get(key);
+    if (deadlineMs === undefined) {
+      return permanent;
+    }
+    const ttlMs = Math.floor(deadlineMs - performance.now());
+    return ttlMs < ttlMsMin ? null : { ttl: `${ttlMs}ms` };
   }
 
   /**

@@ -36,6 +36,8 @@ export interface Tree {
   readonly isSingleKey?: boolean;
   readonly source: Origin;
   readonly entries: ReadonlyMap<string, Entry>;
+  /** When the entries with a TTL expire, by `performance.now()`. Only a backup has such entries. */
+  readonly deadlines?: ReadonlyMap<string, number>;
   /** Only an export has these. In any other source, a key that cannot be stored is an error. */
   readonly skipped: readonly Skipped[];
   /** Whether pruning leaves this key alone, as for `--exclude`. */

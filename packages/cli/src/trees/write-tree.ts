@@ -4,7 +4,7 @@ import type { Change } from '../config/diff.js';
 import { KeySchemas } from '../config/key-schemas.js';
 import { exitCodes, failureOf } from '../exit-codes.js';
 import { valueOf } from '../import-export/batch-writer.js';
-import { isRecovery } from '../import-export/entry.js';
+import { isRecovery, skippedLifetimes } from '../import-export/entry.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
 import type { Output } from '../output/output.js';
@@ -73,7 +73,7 @@ async function report(
     output.note(`Skipped ${JSON.stringify(key)}: ${why}`);
   }
   if (expiring !== undefined && expiring > 0) {
-    output.note(`Skipped ${counted(expiring, 'key')} that had a lease or TTL.`);
+    output.note(`Skipped ${counted(expiring, 'key')} that had ${skippedLifetimes(source)}.`);
   }
   if (kept.length > 0) {
     output.note(`Kept ${counted(kept.length, 'key')} with a lease or TTL, such as ${JSON.stringify(kept[0])}.`);

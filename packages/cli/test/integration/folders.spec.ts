@@ -36,6 +36,8 @@ const lock = (name: string) => cli.client.request('POST', `/lock/${name}`, { bod
 const newLease = async () => (await cli.client.request<Lease>('POST', '/lease', { body: { ttl: '1h' } })).lease;
 const register = async (key: string) => cli.client.put(key, 'instance', { lease: await newLease() });
 const numbered = (count: number) => Array.from({ length: count }, (_, index) => [`a/${index}`, index] as const);
+const hourMs = 3_600_000;
+const skipWallTime = (ms: number) => jest.spyOn(Date, 'now').mockReturnValue(Date.now() + ms);
 const failure = (code: number, text: string) => ({ code, errors: expect.stringContaining(text) });
 
 describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
@@ -80,7 +82,7 @@ describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
     expect(await cli.stored()).toEqual({ 'a/x': '1', 'ab/x': '1' });
   });
 
-  it('counts the keys that had a lease or TTL, and neither restores nor prunes them', async () => {
+  it('counts the keys that had a lease or a TTL that has ended, and neither restores nor prunes them', async () => {
     await cli.client.putMany({ 'a/x': 0, 'a/gone': 1, 'a/same': 1, 'a/permanent': 1, outside: 1 }, { ttl: '1h' });
     await Promise.all([cli.client.put('a/x', 1), lock('a/lock')]);
     const recover = await remember();
@@ -89,6 +91,7 @@ describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
     await Promise.all(
       ['a/x', 'a/gone', 'a/lock', 'outside'].map((key) => cli.client.deletePrefix(key, { literal: true })),
     );
+    skipWallTime(hourMs);
     expect((await recover({ prune: true })).errors).toContain('Skipped 4 keys that had');
     expect(await cli.stored()).toEqual({ 'a/x': '1', 'a/same': '1', 'a/permanent': '2' });
   });
@@ -211,11 +214,62 @@ describe('restore --prefix with the name of a key', () => {
     expect(await cli.stored()).toEqual({ 'a/x': '1' });
   });
 
-  it('neither restores nor overwrites a key with a TTL', async () => {
+  it('neither restores a key whose TTL has ended, nor overwrites one with a TTL', async () => {
     await cli.client.put('a', 2, { ttl: '1h' });
-    expect(await restore(await takeBackup())).toMatchObject(failure(3, 'only 1 key with a lease or TTL'));
+    const backup = await takeBackup();
+    skipWallTime(hourMs);
+    expect(await restore(backup)).toMatchObject(failure(3, 'only 1 key with a lease or an expired'));
     expect((await restore(await backupOf('c', ['a']))).errors).toContain('Kept 1 key');
     expect(await cli.stored()).toEqual({ a: '2' });
+  });
+});
+
+describe('restore --prefix of keys with a TTL', () => {
+  const minutesLeft = async (key: string) => Math.ceil(((await cli.client.getItem(key))?.remainingMs ?? NaN) / 60_000);
+
+  async function backUpAndDelete(values: Parameters<typeof cli.client.putMany>[0]) {
+    await cli.client.putMany(values, { ttl: '3h' });
+    const backup = await takeBackup();
+    await cli.clear();
+    return backup;
+  }
+
+  it.each([
+    ['a key', [['a', 1]]],
+    ['a folder', numbered(2)],
+    ['a folder that needs several transactions', numbered(200)],
+  ] as const)('gives %s the time that is left', async (_what, values) => {
+    const backup = await backUpAndDelete(values);
+    skipWallTime(hourMs);
+    expect((await restore(backup, { dryRun: true, diff: true })).out).toContain(`${values.length} added`);
+    expect(await cli.stored()).toEqual({});
+    expect(await restore(backup)).toMatchObject({ code: 0, errors: '' });
+    expect(await Promise.all(values.map(([key]) => minutesLeft(key)))).toEqual(values.map(() => 120));
+  });
+
+  it('gives the TTL back to a key that has become permanent', async () => {
+    const backup = await backUpAndDelete({ 'a/x': 1 });
+    await cli.client.put('a/x', 1);
+    expect((await restore(backup)).out).toContain('1 changed');
+    expect(await minutesLeft('a/x')).toBe(180);
+  });
+
+  it('leaves out a key that has less than the shortest TTL left when it is written', async () => {
+    const folder = new PastFolder('a/', 'backup');
+    folder.add({ key: 'a/x', json: '1' }, performance.now() + 999);
+    expect(await cli.run({}, (context) => folder.writeBack(context))).toMatchObject({ code: 0 });
+    expect(await cli.stored()).toEqual({});
+  });
+
+  it('refuses to prune for a folder without permanent keys', async () => {
+    const backup = await backUpAndDelete({ 'a/x': 1 });
+    await cli.client.put('a/y', 1);
+    expect(await restore(backup, { prune: true })).toMatchObject(failure(3, 'Omit --prune'));
+    expect(await cli.stored()).toEqual({ 'a/y': '1' });
+  });
+
+  it('refuses a name that is both such a key and such a folder', async () => {
+    expect(await restore(await backUpAndDelete({ a: 1, 'a/x': 1 }))).toMatchObject(failure(2, 'both the key'));
   });
 });
 

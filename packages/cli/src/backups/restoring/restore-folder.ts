@@ -6,7 +6,7 @@ import { KeySchemas } from '../../config/key-schemas.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import { prefixToRecover } from '../../recovery/folder-options.js';
 import type { RecoveryFlags } from '../../recovery/folder-options.js';
-import { PastFolder } from '../../recovery/past-folder.js';
+import { findings, PastFolder } from '../../recovery/past-folder.js';
 
 export interface FolderFlags extends RecoveryFlags {
   readonly prefix?: string;
@@ -29,13 +29,13 @@ export async function restoreFolder(
       ? new CommandFailure(`${file}: ${error.message}. Nothing was changed.`, exitCodes.refused)
       : error;
   });
-  if (folder.hasPermanentKeys && key.hasPermanentKeys) {
+  if (folder.finding === key.finding && key.finding >= findings.expiring) {
     throw new CommandFailure(
       `The backup has both the key ${JSON.stringify(name)} and a folder of that name. Write ${JSON.stringify(folder.prefix)} for the folder, or add --literal for all keys that begin with that name. Nothing was changed.`,
       exitCodes.wrongUse,
     );
   }
-  const found = !folder.hasPermanentKeys && (key.hasPermanentKeys || key.hasExpiringKeys) ? key : folder;
+  const found = key.finding > folder.finding ? key : folder;
   found.requireKeys({ place: `in ${file}`, remedy: 'Check the name of the folder or key, or use an earlier backup.' });
   await found.writeBack(context, schemas);
 }
@@ -43,9 +43,10 @@ export async function restoreFolder(
 /** Gives each key to the first of `targets` that covers it. */
 async function readBackup(bytes: AsyncIterable<Uint8Array>, targets: readonly PastFolder[]): Promise<KeySchemas> {
   const targetOf = (key: string): PastFolder | undefined => targets.find((target) => target.covers(key));
-  const reader = new BackupReader({ onLeftOut: (key) => targetOf(key)?.skip(key) });
+  const reader = new BackupReader({ nowMs: Date.now(), onLeftOut: (key) => targetOf(key)?.skip(key) });
+  const startMs = performance.now();
   await reader.readAll(bytes, (block) => {
-    readBlock(block, targetOf);
+    readBlock(block, targetOf, startMs);
   });
   return new KeySchemas(
     (reader.schemas ?? []).map(({ scope, isNested, text }) => ({
@@ -56,8 +57,11 @@ async function readBackup(bytes: AsyncIterable<Uint8Array>, targets: readonly Pa
   );
 }
 
-function readBlock(block: Uint8Array, targetOf: (key: string) => PastFolder | undefined): void {
-  for (const { key, value, isBytes } of keysIn(block)) {
-    targetOf(key)?.add(isBytes ? { key, bytes: Buffer.from(value) } : { key, json: Buffer.from(value).toString() });
+function readBlock(block: Uint8Array, targetOf: (key: string) => PastFolder | undefined, startMs: number): void {
+  for (const { key, value, isBytes, ttlMs } of keysIn(block)) {
+    targetOf(key)?.add(
+      isBytes ? { key, bytes: Buffer.from(value) } : { key, json: Buffer.from(value).toString() },
+      ttlMs === null ? null : startMs + ttlMs,
+    );
   }
 }
