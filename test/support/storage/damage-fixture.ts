@@ -69,7 +69,19 @@ export class SqliteDamageFixture extends SqliteFixture implements DamageFixture 
 
 export function folderShows(folder: string, text: string): boolean {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  return files.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(text));
+  return files.some(({ parentPath, name }) => fileShows(join(parentPath, name), text));
+}
+
+/** A running server can delete a file after it was listed. */
+function fileShows(path: string, text: string): boolean {
+  try {
+    return readFileSync(path).includes(text);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      return false;
+    }
+    throw error;
+  }
 }
 
 /** What a start writes down of itself, and is no data: whose turn it is. */
