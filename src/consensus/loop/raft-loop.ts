@@ -207,15 +207,6 @@ export class RaftLoop {
       case 'watched':
         core.recordWatched(input.isWatched);
         return;
-      case 'storage':
-        this.snapshotter.recordDisk(input.isFull);
-        return;
-      case 'purge':
-        this.snapshotter.purgePoint.request(this.parts.stateMachine.erasedIndex);
-        return;
-      case 'scrub':
-        this.scrubTurns.take(input.step);
-        return;
       case 'persisted':
         this.completeWrite();
         return;
@@ -227,7 +218,7 @@ export class RaftLoop {
         }
         return;
       default:
-        this.stepSnapshot(input);
+        this.stepStorage(input);
     }
   }
 
@@ -255,9 +246,20 @@ export class RaftLoop {
     }
   }
 
-  private stepSnapshot(input: Extract<RaftInput, { type: `chunk${string}` | `snapshot${string}` }>): void {
+  private stepStorage(
+    input: Extract<RaftInput, { type: 'storage' | 'purge' | 'scrub' | `chunk${string}` | `snapshot${string}` }>,
+  ): void {
     const { core } = this.parts;
     switch (input.type) {
+      case 'storage':
+        this.snapshotter.recordDisk(input.isFull);
+        return;
+      case 'purge':
+        this.snapshotter.purgePoint.request(this.parts.stateMachine.erasedIndex);
+        return;
+      case 'scrub':
+        this.scrubTurns.take(input.step);
+        return;
       case 'chunkRead':
         core.chunkRead(input);
         return;

@@ -34,7 +34,12 @@ function run(timeouts: number): string[] {
 }
 
 const verdictOf = (id: string) => cluster.node(id).loop.scrubTurns.verdict;
-const wait = (...ids: string[]) => ids.forEach((id) => take(id, 'wait'));
+
+function wait(...ids: string[]): void {
+  for (const id of ids) {
+    take(id, 'wait');
+  }
+}
 
 it('one member scrubs at a time, and the leader last, after one transfer', () => {
   start();

@@ -52,9 +52,12 @@ it.each([
   node = leadingNode({ durable: durableState({ configuration: members('a b c') }) });
   node.propose('leak', 'erase', 'later');
   const { currentTerm, log, config } = node.state;
-  const hear = (id: string) => node.step(message(`${id}->a`, currentTerm, 'heartbeatResponse'));
-  const store = (id: string) =>
-    node.step(message(`${id}->a`, currentTerm, 'appendEntriesResponse', { success: true, matchIndex: log.lastIndex }));
+  const hear = (id: string) => {
+    node.step(message(`${id}->a`, currentTerm, 'heartbeatResponse'));
+  };
+  const store = (id: string) => {
+    node.step(message(`${id}->a`, currentTerm, 'appendEntriesResponse', { matchIndex: log.lastIndex }));
+  };
   store('b');
   hear('c');
   node.takeSnapshot();

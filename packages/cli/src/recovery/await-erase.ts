@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, ClusterWarnings, Warning } from '../../../../src/shared/protocol/cluster.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { inLine } from '../output/escape.js';
 
@@ -7,6 +8,11 @@ export interface EraseProgress {
   /** The members that may still have the values in their files, or do not report. */
   readonly unfinished: readonly string[];
   readonly remnants: readonly Warning[];
+}
+
+interface Survey extends EraseProgress {
+  /** `settled`: all have finished or need an operator. `unknown`: the node has not loaded its data, and so knows no members. */
+  readonly state: 'settled' | 'working' | 'heldUp' | 'unknown';
 }
 
 const pollMs = 250;
@@ -27,41 +33,45 @@ export async function awaitErase(
 ): Promise<EraseProgress> {
   const startMs = performance.now();
   let [workingMs, notedMs] = [startMs, startMs];
-  // A later erase gives a member new remnants.
   const finished = new Set<string>();
   for (;;) {
-    const [{ members }, { storage, warnings }] = await Promise.all([
-      client.request<Cluster>('GET', '/cluster'),
-      client.request<ClusterWarnings>('GET', '/cluster/warnings'),
-    ]);
-    const remnants = warnings.filter(({ code, member }) => code === 'REMNANTS' && !finished.has(member));
-    const purged = storage.filter(({ erasedIndex }) => erasedIndex >= index);
-    for (const { member, hasRemnants } of purged) {
-      if (!hasRemnants && !remnants.some((warning) => warning.member === member)) {
-        finished.add(member);
-      }
-    }
-    const unfinished = members.map(({ id }) => id).filter((id) => !finished.has(id));
+    const { state, ...progress } = await survey(client, index, finished);
     const nowMs = performance.now();
-    if (remnants.length === 0 && unfinished.every((id) => storage.some(({ member }) => member === id))) {
-      workingMs = nowMs;
-    }
-    const isOver =
-      nowMs - startMs >= (waitMs ?? patienceMs.working) || (waitMs === null && nowMs - workingMs >= patienceMs.heldUp);
-    const isSettled = unfinished.every((id) =>
-      purged.some((each) => each.member === id && each.needsOperator === true),
-    );
-    // A node knows no members until it has loaded its data.
-    if (members.length > 0 && (isOver || isSettled)) {
-      return { unfinished, remnants };
-    }
-    if (isOver) {
+    workingMs = state === 'working' ? nowMs : workingMs;
+    const endMs =
+      waitMs === null ? Math.min(startMs + patienceMs.working, workingMs + patienceMs.heldUp) : startMs + waitMs;
+    if (state === 'unknown' && nowMs >= endMs) {
       throw new Error('the node that responds knows no members.');
     }
-    if (nowMs - notedMs >= noteMs) {
+    if (state === 'settled' || nowMs >= endMs) {
+      return progress;
+    }
+    if (state !== 'unknown' && nowMs - notedMs >= noteMs) {
       notedMs = nowMs;
-      output.note(`Waiting for ${inLine(unfinished.join(', '))}.`);
+      output.note(`Waiting for ${inLine(progress.unfinished.join(', '))}.`);
     }
     await sleep(pollMs);
   }
+}
+
+/** @param finished - Gets the members that have finished, because a later erase gives them new remnants. */
+async function survey(client: RaftdbClient, index: number, finished: Set<string>): Promise<Survey> {
+  const [{ members }, { storage, warnings }] = await Promise.all([
+    client.request<Cluster>('GET', '/cluster'),
+    client.request<ClusterWarnings>('GET', '/cluster/warnings'),
+  ]);
+  const remnants = warnings.filter(({ code, member }) => code === 'REMNANTS' && !finished.has(member));
+  const purged = storage.filter(({ erasedIndex }) => erasedIndex >= index);
+  for (const { member, hasRemnants } of purged) {
+    if (!hasRemnants && !remnants.some((warning) => warning.member === member)) {
+      finished.add(member);
+    }
+  }
+  const unfinished = members.map(({ id }) => id).filter((id) => !finished.has(id));
+  const areAllAmong = (some: typeof storage): boolean =>
+    unfinished.every((id) => some.some(({ member }) => member === id));
+  if (areAllAmong(purged.filter(({ needsOperator }) => needsOperator === true))) {
+    return { unfinished, remnants, state: members.length === 0 ? 'unknown' : 'settled' };
+  }
+  return { unfinished, remnants, state: remnants.length === 0 && areAllAmong(storage) ? 'working' : 'heldUp' };
 }
