@@ -71,7 +71,8 @@ for (const storage of ['sqlite', 'postgres']) {
       const secrets = [await closeAccount('account/0')];
       expect(await inFiles(secrets)).toEqual(secrets);
       const watch = store.watch({ keys: ['app/count'], since });
-      const [{ raft }] = (await statuses()) as [NodeStatus];
+      const term = async () => (await cluster.view(cluster.node('node01'))).term;
+      const firstTerm = await term();
       const startMs = performance.now();
 
       const [run, count] = await store.lock('job', { ttl: '30s' }, async ({ signal }) => {
@@ -97,13 +98,17 @@ for (const storage of ['sqlite', 'postgres']) {
       expect([run.code, await inFiles(secrets)]).toEqual([0, []]);
       // A round takes over ten seconds, and each member may have to transfer in it.
       const rounds = Math.ceil((performance.now() - startMs) / 10_000);
-      expect(((await statuses())[0]?.raft.term ?? 0) - raft.term).toBeLessThanOrEqual(3 * rounds);
+      expect((await term()) - firstTerm).toBeLessThanOrEqual(3 * rounds);
       for (let value = 1; value <= count; value += 1) {
         expect((await watch.next()).value).toMatchObject({ type: 'change', changes: [{ value }] });
       }
       await watch.return();
       expect(await store.get('app/setting', { revision: since })).toBe('first');
-      expect(await Array.fromAsync(listing)).toHaveLength(2 * dataMib - 1);
+      const rest: string[] = [];
+      for await (const { key } of listing) {
+        rest.push(key);
+      }
+      expect(rest).toHaveLength(2 * dataMib - 1);
     });
 
     it('serve on with one of them down, name what waits, and finish without a restart once it is back', async () => {
@@ -135,7 +140,9 @@ for (const storage of ['sqlite', 'postgres']) {
       );
       await Promise.all([server?.crash(), ...cluster.nodes.map((node) => node.stop('SIGKILL'))]);
       await server?.resume();
-      cluster.nodes.forEach((node) => node.start());
+      for (const node of cluster.nodes) {
+        node.start();
+      }
       await Promise.all(cluster.nodes.map((node) => node.ready()));
 
       await until(async () =>
