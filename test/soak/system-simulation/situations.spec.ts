@@ -13,6 +13,8 @@ const aims: Partial<Record<Situation, Partial<Run>>> = {
   readAtDeposedLeader: { workload: 'transfers', faults: ['splitNodes'] },
   viewInterrupted: { workload: 'failover', faults: ['freezeNode'] },
   snapshotDuringErase: { workload: 'mixed', faults: ['erase', 'crashNode'] },
+  eraseWithMemberDown: { workload: 'erasures', faults: ['erase', 'crashNode'] },
+  watchOvertakenByErase: { workload: 'erasures', faults: ['erase'] },
   staleTicketPublished: { faults: ['staleTicket'] },
   lostTailRefused: { workload: 'single', faults: ['loseTail'] },
   secondClusterStopped: { workload: 'single', faults: ['wipeFirstNode'] },

@@ -12,6 +12,7 @@ export const workloads = [
   'jobs',
   'semaphore',
   'counters',
+  'erasures',
 ] as const;
 
 export type Workload = (typeof workloads)[number];

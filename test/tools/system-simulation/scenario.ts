@@ -44,7 +44,7 @@ export async function playScenario(world: World, schedule: Schedule): Promise<vo
   world.counters.finish();
 }
 
-/** A restore or a removal whose call has failed can still take effect. The quiet time then begins again. */
+/** A restore, a removal or an erase whose call has failed can still take effect. The quiet time then begins again. */
 async function settle(world: World): Promise<boolean> {
   const { clock, maintenance } = world;
   world.enter('calm');
@@ -53,10 +53,14 @@ async function settle(world: World): Promise<boolean> {
     return false;
   }
   const [{ resetMs }, { members }] = [world, world.epoch];
+  const { erasedIndex } = world.epoch.store;
   await clock.sleep(calmMs);
   world.enter('quiet');
   await clock.sleep(world.workload === 'failover' ? boundsMs.handover : quietMs);
-  return (resetMs === world.resetMs && members === world.epoch.members) || settle(world);
+  const { epoch } = world;
+  return (
+    (resetMs === world.resetMs && members === epoch.members && erasedIndex === epoch.store.erasedIndex) || settle(world)
+  );
 }
 
 async function checkFinalState(world: World): Promise<void> {

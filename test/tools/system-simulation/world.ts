@@ -2,6 +2,7 @@ import type { Entry } from '../../../src/raft/index.js';
 import { decodeCommand } from '../../../src/state-machine/index.js';
 import { CallCheck } from './checks/call-check.js';
 import { CounterCheck } from './checks/counter-check.js';
+import { requireErasedState } from './checks/erasure-check.js';
 import { UpdateCheck } from './checks/update-check.js';
 import { JobCheck } from './checks/job-check.js';
 import { LockCheck } from './checks/lock-check.js';
@@ -129,12 +130,14 @@ export class World {
   /** A node has applied an entry that none has applied before. */
   commit(epoch: Epoch, entry: Entry): void {
     const { members } = epoch;
-    const { revisions } = epoch.append(entry, this.clock.nowMs);
+    const commit = epoch.append(entry, this.clock.nowMs);
+    const { revisions } = commit;
     if (epoch !== this.epoch) {
       return;
     }
     this.permissions.onCommit();
     this.lockAudit.onCommit(entry);
+    requireErasedState(this, commit);
     probeDeposedLeaders(this);
     if (epoch.members !== members) {
       this.membership.onChange(members, entry);

@@ -39,6 +39,7 @@ export class Deployment {
   isReachable = false;
   /** The hosts between which and the other nodes a firewall refuses connections. */
   readonly rejected: string[] = [];
+  readonly historyBytesMax: number;
   readonly published = new Map<string, string>();
   private readonly keepsDeadNodes: boolean;
 
@@ -49,9 +50,10 @@ export class Deployment {
     this.machines = Array.from({ length: nodeCounts.max }, (_, ordinal) => new Machine(world, ordinal));
     this.style = dice.pick(['machines', 'chart'] as const);
     this.keepsDeadNodes = dice.chance(0.5) || world.workload === 'failover';
+    // With the short history, watches that were away for a while have to start again.
+    this.historyBytesMax = dice.pick([2 ** 13, 2 ** 20]);
     this.options = {
-      // With the short history, watches that were away for a while have to start again.
-      historyBytesMax: dice.pick([2 ** 13, 2 ** 20]),
+      historyBytesMax: this.historyBytesMax,
       clientRequestsPerSecond: world.workload === 'bursts' ? dice.pick([0, 0, 12]) : 0,
       removeDeadAfterMs: dice.pick([0, 0, 20_000]),
       ...dice.pick([{}, { snapshotEntries: 100, logKeepEntries: 0 }]),

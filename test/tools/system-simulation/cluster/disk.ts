@@ -22,6 +22,8 @@ export class Disk extends InMemoryDisk {
   onEffect: (() => void) | undefined;
   /** `lost` from {@link loseTail} until the next start has `refused` or accepted the data. */
   tail: 'whole' | 'lost' | 'refused' = 'whole';
+  /** Whether the running process is storing a snapshot. */
+  isTakingSnapshot = false;
   private readonly kernel: Kernel;
   /** The log after each of its latest writes. */
   private states: LogState[] = [];
@@ -68,6 +70,14 @@ export class Disk extends InMemoryDisk {
   /** The stores for the running process. */
   mount(): Stores {
     const { log, snapshots } = this.start();
+    this.isTakingSnapshot = false;
+    for (const name of ['begin', 'commit', 'discard'] as const) {
+      const method = snapshots[name].bind(snapshots) as (...args: unknown[]) => Promise<void>;
+      snapshots[name] = (...args: unknown[]): Promise<void> => {
+        this.isTakingSnapshot = name === 'begin';
+        return method(...args);
+      };
+    }
     return {
       log: this.withLateCompletion(log, ['write', 'setClusterId', 'setRival', 'compact', 'purge']),
       snapshots: this.withLateCompletion(snapshots, ['write', 'commit']),

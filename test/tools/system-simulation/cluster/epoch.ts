@@ -1,8 +1,10 @@
 import type { Change, Item } from '../../../../src/shared/protocol/answers.js';
 import { revisionBump } from '../../../../src/shared/rules/revision-bump.js';
 import type { Entry, Member } from '../../../../src/raft/index.js';
+import { decodeCommand } from '../../../../src/state-machine/index.js';
 import type { CommandResult, KeyValueStore, StoredValue } from '../../../../src/state-machine/index.js';
 import type { ServerModule } from '../product/load.js';
+import type { Covers, Retention } from './retention.js';
 
 /** A log entry that some node has applied. */
 export interface Commit {
@@ -46,6 +48,7 @@ export class Epoch {
     readonly clusterId: string,
     readonly generation: number,
     readonly origin: number,
+    readonly retention: Retention,
   ) {
     this.store = new server.KeyValueStore();
   }
@@ -64,7 +67,13 @@ export class Epoch {
     const revisions = Array.from(found, ([revision, changes]) => ({ entry, atMs, revision, changes, isRestore }));
     for (const revision of revisions) {
       this.log.push(revision);
+      this.retention.onRevision(revision, this.items);
       replay(revision, this.items);
+    }
+    // A refused or repeated erase does not count.
+    const command = store.erasedIndex === entry.index ? decodeCommand(entry.data).command : null;
+    if (command?.kind === 'erase') {
+      this.retention.onErase(command.key, entry.index);
     }
     const commit = { entry, atMs, checksum: store.checksum(), result, revisions };
     this.commits.push(commit);
@@ -73,11 +82,15 @@ export class Epoch {
 
   /** The keys under a prefix, now or at a revision. */
   itemsAt(prefix: string, revision?: number): Map<string, Item> {
+    return this.coveredAt((key) => key.startsWith(prefix), revision);
+  }
+
+  coveredAt(covers: Covers, revision?: number): Map<string, Item> {
     const items = revision === undefined ? this.items : new Map<string, Item>();
     for (const earlier of revision === undefined ? [] : this.log.filter((each) => each.revision <= revision)) {
       replay(earlier, items);
     }
-    return new Map([...items].filter(([key]) => key.startsWith(prefix)));
+    return new Map([...items].filter(([key]) => covers(key)));
   }
 
   private changesAfter(before: number): Map<number, Change[]> {

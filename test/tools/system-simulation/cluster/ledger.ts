@@ -6,6 +6,7 @@ import type { ServerModule } from '../product/load.js';
 import type { World } from '../world.js';
 import { Epoch } from './epoch.js';
 import type { Machine } from './machine.js';
+import { Retention } from './retention.js';
 
 /** Records each entry when the first node applies it. Requires that all others agree, and that only the operator begins an epoch. */
 export class Ledger {
@@ -40,15 +41,22 @@ export class Ledger {
         report.violate('durability', `${machine.id} has replaced the committed entry ${entry.index}`);
       }
     }
-    if (entries.length === 0) {
-      report.count('snapshotInstalled');
-      if (epoch.store.erasedIndex > machine.disk.erasedIndex) {
-        report.count('snapshotDuringErase');
-      }
-    }
+    this.countCoverage(machine, epoch, entries);
     requireNothingErased(this.world, machine);
     if (digest.checksum !== epoch.commits[lastApplied - 1]?.checksum) {
       report.violate('replicas', `the state of ${machine.id} differs after entry ${lastApplied}`);
+    }
+  }
+
+  private countCoverage({ disk }: Machine, { store: { erasedIndex } }: Epoch, entries: readonly Entry[]): void {
+    const { report } = this.world;
+    if (entries.length === 0) {
+      report.count('snapshotInstalled');
+      if (erasedIndex > disk.erasedIndex) {
+        report.count('snapshotDuringErase');
+      }
+    } else if (disk.isTakingSnapshot && entries.some(({ index }) => index === erasedIndex)) {
+      report.count('eraseDuringSnapshot');
     }
   }
 
@@ -76,7 +84,7 @@ export class Ledger {
   }
 
   private begin(machine: Machine): Epoch {
-    const { report, server } = this.world;
+    const { deployment, report, server } = this.world;
     const clusterId = machine.disk.identity?.clusterId ?? '';
     const parent = this.epochs.findLast((epoch) => isLaterEpoch(clusterId, epoch.clusterId));
     const kind = parent === undefined ? 'bootstrap' : 'recovery';
@@ -86,7 +94,8 @@ export class Ledger {
     }
     this.expected = null;
     const generation = this.epochs.length;
-    const epoch = new Epoch(server, clusterId, generation, parent?.origin ?? generation);
+    const retention = new Retention(deployment.historyBytesMax);
+    const epoch = new Epoch(server, clusterId, generation, parent?.origin ?? generation, retention);
     if (generation > 0) {
       this.world.epoch.endedMs = this.world.clock.nowMs;
     }

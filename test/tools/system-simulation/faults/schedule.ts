@@ -18,6 +18,7 @@ const requiredKinds: Partial<Record<Workload, readonly FaultKind[]>> = {
   services: ['lateToken', 'slowResponses', 'editInstance', 'loseStore'],
   jobs: ['deployment', 'stop'],
   semaphore: ['deployment', 'stop'],
+  erasures: ['erase'],
 };
 
 /** Selects the kinds of faults for a run, and the times at which they begin. */
@@ -61,6 +62,9 @@ export class Schedule {
       this.repeat(programFaultKinds, pace(4000, 10_000), programFaults.inject.bind(programFaults)),
       this.repeat(nodeFaultKinds, pace(10_000, 25_000, 40_000), injectNodeFault.bind(null, world)),
       this.repeat(maintenanceKinds, pace(25_000, 60_000), world.maintenance.begin.bind(world.maintenance)),
+      world.workload === 'erasures'
+        ? this.repeat(['erase'], pace(3000, 15_000), programFaults.inject.bind(programFaults))
+        : undefined,
       world.clock.sleep(faultsMs),
     ]);
     world.noise = 0;

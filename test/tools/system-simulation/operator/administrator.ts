@@ -8,6 +8,7 @@ import { editedValue } from '../program/registry.js';
 import { tokenNames } from '../traffic/tokens.js';
 import type { World } from '../world.js';
 import { Agenda } from './agenda.js';
+import { eraseKeys } from './erasing.js';
 
 const fullRules: readonly TokenRule[] = [
   { prefix: 'data/', access: 'write' },
@@ -124,13 +125,8 @@ export class Administrator {
     });
   }
 
-  /** Erases a key that programs use, which cuts the history under their watches and reads. */
   erase(): void {
-    void this.agenda.add('erase', async () => {
-      const { epoch, operator } = this.world;
-      const key = this.dice.pick(['data/unused', ...epoch.itemsAt('data/').keys()]);
-      await operator.attempt((client) => client.erase(key));
-    });
+    void this.agenda.add('erase', () => eraseKeys(this.world, this.dice));
   }
 
   saveBackup(): void {
@@ -151,6 +147,11 @@ export class Administrator {
       this.restoreCount += 1;
       await this.world.operator.attempt((client) => client.restore(() => Readable.from([backup])));
     }
+  }
+
+  /** Whether a restore has begun, and its backup has this text. */
+  mayRestore(text: string): boolean {
+    return this.restoreCount > 0 && this.backup?.includes(text) === true;
   }
 
   private allow(name: string, rules: readonly TokenRule[]): Promise<void> {

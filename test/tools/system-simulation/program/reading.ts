@@ -1,24 +1,24 @@
 import type { CachedKeys } from '../../../../packages/client/src/index.js';
 import { dataPrefix, sameItems, WatchCheck } from '../checks/watch-check.js';
+import type { Watched } from '../checks/watch-check.js';
 import type { Program } from './program.js';
 import { electionLock, requireRefusal } from './writing.js';
 
 /** Starts the tasks that read: a watch, a copy, the leader, and listings. */
 export function startReading(program: Program): void {
-  program.repeat(3000, () => watch(program));
+  program.repeat(3000, () => watch(program, { prefixes: dataPrefix }, signalOf(program)));
   program.repeat(3000, () => keepCopy(program));
   program.repeat(3000, () => followLeader(program));
   program.repeat(30_000, () => list(program));
 }
 
-async function watch(program: Program): Promise<void> {
-  const { world, client, name } = program;
+export async function watch(program: Program, watched: Watched, signal: AbortSignal): Promise<void> {
+  const { world, client } = program;
   const { dice } = world;
-  const signal = signalOf(program);
-  const check = new WatchCheck(world, `the watch of ${name}`);
+  const check = new WatchCheck(program, watched);
   const options = {
-    prefixes: dataPrefix,
-    initial: dice.chance(0.5),
+    ...watched,
+    initial: watched.since === undefined && dice.chance(0.5),
     progress: dice.chance(0.5),
     signal,
     onError: () => {

@@ -7,6 +7,7 @@ import { startCounters } from './counters.js';
 import { startFailover } from './failover.js';
 import { startIncrements } from './increments.js';
 import { startJobs } from './jobs.js';
+import { startPastReads } from './past-reads.js';
 import { startPermits } from './permits.js';
 import type { Program } from './program.js';
 import { startReading } from './reading.js';
@@ -15,6 +16,7 @@ import { startRetryingHolder } from './retrying-holder.js';
 import { startScheduledJobs } from './scheduled-jobs.js';
 import { startSeries } from './series.js';
 import { startTransfers } from './transfers.js';
+import { startVault } from './vault.js';
 import { startWriting } from './writing.js';
 
 /** What each program starts. */
@@ -28,4 +30,5 @@ export const tasksOf: Readonly<Record<Workload, readonly ((program: Program) => 
   jobs: [startWriting, startScheduledJobs],
   semaphore: [startWriting, startPermits],
   counters: [startWriting, startIncrements],
+  erasures: [startWriting, startVault, startPastReads],
 };
