@@ -221,4 +221,32 @@ export const serverDefects: readonly Defect[] = [
     workload: 'mixed',
     faults: ['erase', 'crashNode'],
   },
+  {
+    name: 'hidden-value',
+    bug: 'an erase makes the earlier values unreadable, but leaves their bytes in the history',
+    edits: [
+      {
+        file: 'src/state-machine/keyspace/history/history.ts',
+        before: 'this.zeroValues(this.known(newest),',
+        after: 'this.zeroValues(0,',
+      },
+    ],
+    check: 'erasure',
+    workload: 'erasures',
+    faults: ['erase', 'cutConnections'],
+  },
+  {
+    name: 'erased-neighbor',
+    bug: 'an erase also takes the past of the keys that begin with the erased one',
+    edits: [
+      {
+        file: 'src/state-machine/keyspace/history/erased-keys.ts',
+        before: 'covers(erased.key)',
+        after: '(covers(erased.key) || covers(`${erased.key}0`))',
+      },
+    ],
+    check: 'retention',
+    workload: 'erasures',
+    faults: ['erase', 'stallNode'],
+  },
 ];
