@@ -212,9 +212,9 @@ export const serverDefects: readonly Defect[] = [
     edits: [
       {
         file: 'src/consensus/snapshots/snapshotter.ts',
-        before: 'this.purgePoint.update(this.parts.stateMachine.erasedIndex, this.isTaking);',
+        before: 'this.purgePoint.update(this.isTaking);',
         after:
-          'if (this.core.state.log.firstIndex <= this.parts.stateMachine.erasedIndex || this.purgePoint.next !== null) this.purgePoint.update(this.parts.stateMachine.erasedIndex, this.isTaking);',
+          'if (this.core.state.log.firstIndex <= this.purgePoint.wanted || this.purgePoint.next !== null) this.purgePoint.update(this.isTaking);',
       },
     ],
     check: 'erasure',
