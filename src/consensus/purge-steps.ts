@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Inject, Injectable } from '@nestjs/common';
+import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Metrics } from '../platform/metrics/metrics.js';
 import { Clock } from './ports/clock.port.js';
 import { LogStore } from './ports/log-store.port.js';
@@ -17,6 +17,7 @@ const turnLevel = 10;
 /** The steps of a purge that wait for the loop and the other members. They reject if the node stops or reloads meanwhile. */
 @Injectable()
 export class PurgeSteps {
+  private readonly logger = new Logger('Storage');
   private readonly pollMs: number;
 
   constructor(
@@ -48,6 +49,7 @@ export class PurgeSteps {
       await this.log.scrub(this.ifLarge(node));
       return null;
     }
+    this.logger.log('it is the turn of this node to scrub its storage, so its requests can be slow');
     const sinceMs = this.clock.nowMs();
     const holding = setInterval(node.submit, this.pollMs, { type: 'scrub', step: 'hold' });
     try {

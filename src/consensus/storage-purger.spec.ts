@@ -30,7 +30,7 @@ beforeEach(() => {
     async purge(index) {
       purgedAtMs.push(nowMs);
       log.protection = await Promise.resolve(index).then(purge);
-      return mayScrub;
+      return mayScrub && log.protection.hasRemnants;
     },
   };
   const steps = { awaitPurgePoint: () => undefined, scrub: () => (scrubbedAtMs.push(nowMs), scrub()) };

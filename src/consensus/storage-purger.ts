@@ -56,9 +56,10 @@ export class StoragePurger implements PeriodicTask {
       if (index > erasedIndex) {
         await this.steps.awaitPurgePoint(node, index, signal);
       }
-      this.isHeldUp = !(await this.log.purge(index));
+      const isScrubDue = await this.log.purge(index);
+      this.isHeldUp = !isScrubDue && this.protection.hasRemnants;
       restMs = this.clock.nowMs() - sinceMs;
-      const turnMs = this.protection.hasRemnants && !this.isHeldUp ? await this.steps.scrub(node, signal) : null;
+      const turnMs = isScrubDue ? await this.steps.scrub(node, signal) : null;
       if (turnMs !== null) {
         restMs = Math.max(restMs, restRatio * node.core.state.configuration.members.length * turnMs);
         pauseMs = Math.max(restMs, this.turnBackoff.nextMs());

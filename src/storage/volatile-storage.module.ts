@@ -16,7 +16,7 @@ class VolatileLogStore extends LogStore {
 
   purge(erasedIndex: LogIndex): Promise<boolean> {
     this.protection = { ...unprotected, erasedIndex };
-    return Promise.resolve(true);
+    return Promise.resolve(false);
   }
 
   convert = (): Promise<void> => this.purge(0).then(done);

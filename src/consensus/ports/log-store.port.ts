@@ -125,7 +125,8 @@ export abstract class LogStore {
    * A durable snapshot must cover `index`, no earlier one of this node may be in progress, and the stored log must have
    * caught up with that snapshot or with `index`.
    *
-   * @returns False if a {@link scrub} is certain to be postponed now.
+   * @returns Whether a {@link scrub} is due, and nothing is known to prevent it. {@link protection} then changes only with that
+   *   scrub, so that it never shows an erase whose remnants it does not explain.
    */
   abstract purge(index: LogIndex): Promise<boolean>;
 

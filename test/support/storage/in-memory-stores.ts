@@ -239,8 +239,10 @@ export class InMemoryLogStore extends LogStore {
       disk.hasRemnants ||= index > disk.erasedIndex;
       disk.erasedIndex = Math.max(disk.erasedIndex, index);
     });
-    await this.convert();
-    return true;
+    if (!this.disk.hasRemnants) {
+      await this.convert();
+    }
+    return this.disk.hasRemnants;
   }
 
   async scrub(): Promise<void> {

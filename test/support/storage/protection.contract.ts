@@ -164,6 +164,16 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       expect(await fixture.shows('CANARY-OLD')).toBe(false);
     });
 
+    it('reports no erase before its scrub, or else with the reason for its remnants', async () => {
+      const stores = await startAndFill();
+
+      expect([await stores.log.purge(eraseIndex), stores.log.protection?.erasedIndex]).toEqual([true, 0]);
+      expect((await started(stores)).log.protection).toMatchObject({
+        erasedIndex: eraseIndex,
+        remnants: Array(2).fill(expect.stringContaining('interrupted')),
+      });
+    });
+
     it.each<[string, boolean, (stores: StartedStores) => Promise<unknown>]>([
       ['nothing else', false, () => Promise.resolve()],
       ['an earlier snapshot', true, ({ snapshots }) => takeSnapshot(snapshots, eraseIndex - 1)],
@@ -183,8 +193,8 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       const later = append(entries({ first: eraseIndex + 1, last: 9 }), hardState(1, 9));
       await log.write({ ...later, reset: { index: eraseIndex, term: 1 } });
 
-      await log.purge(eraseIndex);
-      expect(log.protection).toMatchObject({ erasedIndex: eraseIndex, hasRemnants });
+      expect(await log.purge(eraseIndex)).toBe(hasRemnants);
+      expect(log.protection).toMatchObject({ erasedIndex: hasRemnants ? 0 : eraseIndex, hasRemnants: false });
     });
 
     it('names the data that it has set aside, once it has erased or encrypted', async () => {
@@ -207,7 +217,7 @@ export function describeProtection(name: string, create: () => DamageFixture): v
       await snapshots.begin('received');
       await snapshots.write('received', 0, new Uint8Array(chunk));
 
-      await log.purge(eraseIndex);
+      await erase({ log });
       expect(log.protection).toMatchObject({ erasedIndex: 0, remnants: [expect.stringContaining('partly received')] });
       await snapshots.commit('received', metadata(3, [chunk]));
       await erase({ log });

@@ -124,7 +124,7 @@ for (const storage of ['sqlite', 'postgres']) {
       expect(await erase('account/down', '--wait', '2s')).toMatchObject({
         code: 1,
         out: '',
-        errors: expect.stringMatching(/no healthy majority[^]*node03 finishes by itself/),
+        errors: expect.stringMatching(/no healthy majority[^]*node03 has not reported/),
       });
       absent.start();
       expect([(await erase('account/down')).code, await inFiles([secret])]).toEqual([0, []]);
@@ -132,11 +132,11 @@ for (const storage of ['sqlite', 'postgres']) {
 
     it('finish after all have crashed during a scrub', async () => {
       const secret = await closeAccount('account/crash');
+      const turns = () => cluster.nodes.map(({ output }) => output.split('turn of this node').length).join();
+      const turnsBefore = turns();
       const { index } = await store.erase('account/crash');
       await until(async () =>
-        server
-          ? (await server.query('SELECT FROM pg_stat_progress_cluster')).length > 0
-          : (await statuses()).some(({ storage: each }) => each.erasedIndex >= index && each.hasRemnants),
+        server ? (await server.query('SELECT FROM pg_stat_progress_cluster')).length > 0 : turns() !== turnsBefore,
       );
       await Promise.all([server?.crash(), ...cluster.nodes.map((node) => node.stop('SIGKILL'))]);
       await server?.resume();
