@@ -37,15 +37,16 @@ async function erase(context: Context<EraseFlags>, key = ''): Promise<void> {
   const waitMs = options.wait === undefined ? null : durationMs('--wait', options.wait);
   const name = inLine(JSON.stringify(key));
   const revision = (await newestChange(client, key))?.revision;
+  const { level } = await client.request<Cluster>('GET', '/cluster');
+  if (level < singleKeyLevel && revision !== undefined) {
+    output.note(
+      `At feature level ${level}, this also discards the history of all keys before revision ${revision}. After \`raftctl level raise\`, it does not.`,
+    );
+  }
   if (options.yes !== true) {
-    const { level } = await client.request<Cluster>('GET', '/cluster');
-    const isShared = level < singleKeyLevel && revision !== undefined;
-    const others = isShared
-      ? `, and at feature level ${level} the history of all keys before revision ${revision}`
-      : '';
     const doubt = revision === undefined ? `${name} has no change in the history. ${spelling} ` : '';
     await confirm(
-      `${doubt}This removes all earlier values of ${name}${others}. Its current value stays. Backups keep the values.`,
+      `${doubt}This removes all earlier values of ${name}. Its current value stays. Backups keep the values.`,
     );
   }
   const erased = await client.erase(key);
@@ -72,9 +73,9 @@ async function erase(context: Context<EraseFlags>, key = ''): Promise<void> {
 function whatRemains({ unfinished, remnants }: EraseProgress): string[] {
   const unexplained = unfinished.filter((id) => !remnants.some(({ member }) => member === id));
   return [
-    `Not finished on ${inLine(unfinished.join(', '))}. The values can no longer be read, but may still be in the files there.`,
+    `Not finished on ${inLine(unfinished.join(', '))}. Earlier values of the key may still be in the files there.`,
     ...remnants.map(warningLine),
-    ...unexplained.map((id) => `${inLine(id)} finishes by itself once it runs, has caught up and has had its turn.`),
+    ...unexplained.map((id) => `${inLine(id)} has not reported the erase yet. It finishes by itself, if it runs.`),
     '`raftctl status` shows the members, and another erase waits again.',
   ];
 }
