@@ -55,6 +55,14 @@ export interface ListView extends StoreView {
   readonly isExpiring: (key: string) => boolean;
 }
 
+interface ListRequest extends Omit<RangeRequest, 'bytesMax'> {
+  readonly delimiter?: string;
+  /** Whether the page names erased keys instead of being refused for them. Not with a delimiter. */
+  readonly markErased?: boolean;
+}
+
+export type ListedPage = (RangeResult | FolderResult) & { readonly erased?: readonly string[] };
+
 /** One of several reads that share a barrier. */
 export interface KeyRead {
   readonly key: string;
@@ -124,15 +132,16 @@ export class KeyService {
 
   list<T>(
     context: RequestContext,
-    { delimiter = '', ...range }: Omit<RangeRequest, 'bytesMax'> & { readonly delimiter?: string },
+    { delimiter = '', markErased = false, ...range }: ListRequest,
     at: ReadAt,
-    render: (page: RangeResult | FolderResult, view: ListView) => T,
+    render: (page: ListedPage, view: ListView) => T,
   ): Promise<T> {
     return this.barrier.scan(context, at.freshness, () => {
-      const view = this.view(context, { prefix: range.prefix, after: range.after, delimiter }, at);
+      const view = this.view(context, { prefix: range.prefix, after: range.after, delimiter, markErased }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       const past = this.store.read().keyspace.historyReader.at(view.revision);
-      const found = delimiter === '' ? this.keysAt(at).list(page) : past.folder({ ...page, delimiter });
+      const flat = (): ListedPage => (markErased ? past.listBesideErased(page) : this.keysAt(at).list(page));
+      const found = delimiter === '' ? flat() : past.folder({ ...page, delimiter });
       return render(found, { ...view, isExpiring: (key) => past.isExpiring(key) });
     });
   }

@@ -30,6 +30,8 @@ export interface FolderPage<Value = unknown> extends Page<Value> {
 /** A page of a listing with `markExpiring`, as JSON carries it. */
 export interface MarkedPage extends Page {
   readonly items: readonly (Item & { readonly encoding?: 'base64'; readonly expiring?: true })[];
+  /** With `markErased`: the keys that are unknown at the revision. */
+  readonly erased?: readonly string[];
 }
 
 /** A permanent key that no longer exists, with the change that deleted it. */

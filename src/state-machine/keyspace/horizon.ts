@@ -6,7 +6,12 @@ import { toOrderedForm } from './records/key-order.js';
 /** What a read covers: one key, a page of a listing, or the keys that a function accepts. */
 export type KeyScope =
   | { readonly key: string }
-  | { readonly prefix: string; readonly after?: string | null; readonly delimiter?: string }
+  | {
+      readonly prefix: string;
+      readonly after?: string | null;
+      readonly delimiter?: string;
+      readonly markErased?: boolean;
+    }
   | { readonly covers: (key: string) => boolean };
 
 /** Where the history of some keys begins. */
@@ -26,12 +31,13 @@ export function erasedHorizonAfter(erased: ErasedKeys, revision: number, scope: 
   return found !== undefined && revision < found.oldest ? { oldest: found.oldest, erasedKey: found.key } : null;
 }
 
-/** Accepts the keys that a page of a listing, or one after it, can depend on. */
+/** Accepts the keys that a page of a listing, or one after it, can depend on. One that marks erased keys needs none. */
 function coverOf({
   prefix,
   after = null,
   delimiter = '',
+  markErased = false,
 }: Extract<KeyScope, { prefix: string }>): (key: string) => boolean {
   const from = delimiter === '' ? rangeOf({ prefix, after }).from : firstForm({ prefix, after, delimiter });
-  return (key) => from !== null && key.startsWith(prefix) && toOrderedForm(key) >= from;
+  return (key) => !markErased && from !== null && key.startsWith(prefix) && toOrderedForm(key) >= from;
 }

@@ -1,5 +1,5 @@
 import { encodeText } from '../../shared/lib/bytes.js';
-import type { StoredValue } from '../commands/results.js';
+import type { RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
 import { compareUnits, SortedTree } from '../tables/sorted-tree.js';
 import { listFolder } from './folder-listing.js';
 import type { FolderRequest, FolderResult, FormsFrom } from './folder-listing.js';
@@ -8,7 +8,7 @@ import type { History } from './history/history.js';
 import { KeyView } from './key-view.js';
 import type { ScannedKey } from './key-view.js';
 import { mergeOrdered } from './merge-ordered.js';
-import { endOfPrefix, toOrderedForm } from './records/key-order.js';
+import { endOfPrefix, fromOrderedForm, toOrderedForm } from './records/key-order.js';
 import type { FormRange } from './records/key-order.js';
 import { isForGood } from './records/key-record.js';
 import type { Slot } from './records/record-slab.js';
@@ -19,6 +19,9 @@ const recentChangesMax = 10_000;
 
 /** The keys at one revision: one that the history covers, or the current one at any feature level. */
 export class PastView extends KeyView {
+  /** If it is set, a scan adds the keys that an erase has made unknown, and treats them as missing. */
+  private erased: string[] | null = null;
+
   constructor(
     private readonly records: VersionedMap,
     private readonly history: History,
@@ -50,8 +53,23 @@ export class PastView extends KeyView {
   *scan(range: FormRange): Generator<ScannedKey, void> {
     const { records, history, revision } = this;
     for (const [form, slot, deletion] of mergeOrdered(records.slotsIn(range), history.deletionsIn(range))) {
-      yield [form, slot === undefined ? history.valueAt(revision, deletion ?? 0) : this.readSlot(slot)];
+      if (this.erased !== null && revision < history.oldestOf(fromOrderedForm(form))) {
+        this.erased.push(fromOrderedForm(form));
+        yield [form, undefined];
+      } else {
+        yield [form, slot === undefined ? history.valueAt(revision, deletion ?? 0) : this.readSlot(slot)];
+      }
     }
+  }
+
+  /** Like {@link list}, but names the keys of the page that an erase has made unknown. */
+  listBesideErased(request: RangeRequest): RangeResult & { readonly erased: readonly string[] } {
+    const view = new PastView(this.records, this.history, this.revision);
+    view.erased = [];
+    const page = view.list(request);
+    // The scan has looked ahead for the next item.
+    const last = page.next === null ? null : toOrderedForm(page.next);
+    return { ...page, erased: view.erased.filter((key) => last === null || toOrderedForm(key) <= last) };
   }
 
   /** The keys and folders directly under a prefix. */

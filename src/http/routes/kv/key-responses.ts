@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import type { Count, Deleted, DeletionPage } from '../../../shared/protocol/answers.js';
-import type { WriteResult } from '../../../services/kv/key.service.js';
+import type { ListedPage, WriteResult } from '../../../services/kv/key.service.js';
 import { itemJson, lifetimeJson, valueJson } from '../../../state-machine/index.js';
-import type { FolderResult, Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
+import type { Lifetime, StoredValue } from '../../../state-machine/index.js';
 import { HttpResponse, joinIfCapacity, jsonResponse } from '../../index.js';
 import type { BodyText, HeaderList } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
@@ -62,7 +62,7 @@ function notModifiedResponse(stored: StoredValue, headers: HeaderList): HttpResp
 
 /** 200 with a page of keys. */
 export function rangeResponse(page: {
-  range: RangeResult | FolderResult;
+  range: ListedPage;
   /** Null if the key never expires. */
   lifetimeOf: (key: string) => Lifetime | null;
   isExpiring: (key: string) => boolean;
@@ -81,7 +81,8 @@ export function rangeResponse(page: {
     );
   }
   const folders = 'prefixes' in page.range ? `,"prefixes":${JSON.stringify(page.range.prefixes)}` : '';
-  parts.push(`]${folders},"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);
+  const erased = page.range.erased === undefined ? '' : `,"erased":${JSON.stringify(page.range.erased)}`;
+  parts.push(`]${folders}${erased},"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);
   return new HttpResponse(200, [...contentHeaders, ...page.headers], joinIfCapacity(page.socket, parts));
 }
 

@@ -105,6 +105,10 @@ export function ApiListKeys(): MethodDecorator {
       'Adds `expiring` to the keys with a lease or TTL, also at a past `revision`, where a listing has neither `lease` nor `remainingMs`.',
     ),
     ApiOption(
+      'markErased',
+      'Returns `erased`, the keys that an erase has made unknown at `revision`, instead of refusing the page for them. Cannot be combined with `delimiter`, `countOnly` or `deleted`.',
+    ),
+    ApiOption(
       'deleted',
       'Returns `deletions`: the permanent keys that were deleted and not created again, as far as the history reaches, without erased ones. A page can be empty although more follow. Cannot be combined with `revision`, `delimiter` or `countOnly`.',
     ),

@@ -57,6 +57,10 @@ export const listSchema = z
       .array(z.string())
       .optional()
       .meta({ description: 'With `delimiter`: the folders, in byte order. Each ends with the delimiter.' }),
+    erased: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'With `markErased`: the keys of this page that may or may not have existed.' }),
     deletions: z
       .array(z.object({ key: z.string(), ...change }).meta({ id: 'KeyDeletion' }))
       .optional()

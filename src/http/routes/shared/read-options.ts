@@ -20,6 +20,7 @@ export interface ListOptions {
   readonly keysOnly: boolean;
   readonly countOnly: boolean;
   readonly markExpiring: boolean;
+  readonly markErased: boolean;
   readonly deleted: boolean;
 }
 
@@ -44,6 +45,10 @@ export function listOptions(query: QueryParameters): ListOptions {
   if (deleted && ['revision', 'delimiter', 'countOnly'].some((name) => query.has(name))) {
     throw new Problem('INVALID_PARAMETER', 'deleted cannot be combined with revision, delimiter or countOnly.');
   }
+  const markErased = query.flag('markErased');
+  if (markErased && ['delimiter', 'countOnly', 'deleted'].some((name) => query.has(name))) {
+    throw new Problem('INVALID_PARAMETER', 'markErased cannot be combined with delimiter, countOnly or deleted.');
+  }
   return {
     prefix: checkedPrefix(query.text('prefix') ?? ''),
     delimiter: checkedPrefix(query.text('delimiter') ?? ''),
@@ -52,6 +57,7 @@ export function listOptions(query: QueryParameters): ListOptions {
     keysOnly: query.flag('keysOnly'),
     countOnly,
     markExpiring: query.flag('markExpiring'),
+    markErased,
     deleted,
   };
 }

@@ -95,6 +95,22 @@ test('whatever does not cover it reads the past as before', async () => {
   }
 });
 
+test('a listing with markErased names each erased key once, in its page', async () => {
+  await start();
+  await send('POST', '/key', { a: 1, b: 'leaked', c: 1, d: 'leaked' });
+  await send('POST', '/key', { b: 'new' });
+  await send('DELETE', '/key/d');
+  await Promise.all(['b', 'd'].map((key) => send('POST', `/erase/${key}`)));
+  const page = (more: string) => send('GET', `/key?markErased=true&limit=1&${more}`);
+
+  expect(await page('revision=1')).toMatchObject({ items: [{ key: 'a' }], erased: [], next: 'a' });
+  expect(await page('revision=1&after=a')).toMatchObject({ items: [{ key: 'c' }], erased: ['b', 'd'], next: null });
+  expect(await page('revision=2&after=a')).toMatchObject({ items: [{ value: 'new' }], erased: [], next: 'b' });
+  expect(await page('delimiter=/')).toMatchObject({ code: 'INVALID_PARAMETER' });
+  await node.apply(history(0));
+  expect(await page('revision=1')).toMatchObject({ code: 'REVISION_GONE' });
+});
+
 test('a token that may not watch an erased key does not learn its name', async () => {
   await eraseAmongOthers();
   const reader = await node.createToken({ access: 'read', prefix: 'b/' });

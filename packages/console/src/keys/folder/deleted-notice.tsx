@@ -17,24 +17,18 @@ export function DeletedNotice({ prefix, result }: { readonly prefix: string; rea
     [],
     30_000,
   );
-  const erasedKey = hasCode(error, 'REVISION_GONE') ? error.details.erasedKey : undefined;
-  const undo =
-    typeof erasedKey === 'string' ? (
-      <>
-        <code>{erasedKey}</code> was erased since. The other keys can be rolled back one by one, or by subfolder.
-      </>
-    ) : hasCode(error, 'REVISION_GONE') ? (
-      <>
-        The history no longer has them. To restore them from a backup, run{' '}
-        <code>raftctl restore LOCATION --prefix FOLDER</code>.
-      </>
-    ) : (
-      <>
-        To undo (except keys with a lease or TTL)
-        {result.deleted > treeKeysMax && `, run this for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
-        <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
-      </>
-    );
+  const undo = hasCode(error, 'REVISION_GONE') ? (
+    <>
+      The history no longer has them. To restore them from a backup, run{' '}
+      <code>raftctl restore LOCATION --prefix FOLDER</code>.
+    </>
+  ) : (
+    <>
+      To undo (except keys with a lease or TTL)
+      {result.deleted > treeKeysMax && `, run this for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
+      <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
+    </>
+  );
   return (
     <Notice tone="good" title={`Deleted ${plural(result.deleted, 'key')}`}>
       {result.deleted > 0 && undo}
