@@ -110,11 +110,11 @@ A folder:
   larger folder back one subfolder at a time. The current schemas and permissions apply, and other
   keys, locks and watches are not affected.
 
-  Keys that had a lease or TTL then are skipped, and keys that have one now are kept. raftctl
-  counts both. Only restore brings back a key with a TTL, if at least a second of it is left. If
-  there is no key to bring back, or with --prune no permanent one, the command exits with 3 and
-  changes nothing. If another client creates or leases a key that is about to be restored, the
-  command stops, and you can run it again.
+  Keys that had a lease or TTL then are skipped, and keys that have one now are kept. rollback also
+  skips erased keys. raftctl counts all three. Only restore brings back a key with a TTL, if at
+  least a second of it is left. If there is no key to bring back, or with --prune no permanent one,
+  the command exits with 3 and changes nothing. If another client creates or leases a key that is
+  about to be restored, the command stops, and you can run it again.
 
 The history:
   rollback --prefix needs a revision that is still in the shared history. A full restore clears

@@ -14,6 +14,8 @@ export const findings = { nothing: 0, skipped: 1, expiring: 2, permanent: 3 } as
 
 /** Collects the keys that a folder once had, or a single key, and writes them back. */
 export class PastFolder {
+  /** Their past is unknown, so they are neither written nor pruned. */
+  readonly erased = new Set<string>();
   private readonly entries = new Map<string, Entry>();
   private readonly deadlines = new Map<string, number>();
   private readonly skipped = new Set<string>();
@@ -92,7 +94,7 @@ export class PastFolder {
       schemas,
       skipped: [],
       expiring: skipped.size,
-      excludes: (key) => skipped.has(key),
+      excludes: (key) => skipped.has(key) || this.erased.has(key),
     };
     const difference = await differenceTo(context.client, tree, context.options);
     warnOfOverriding(difference, context.output);

@@ -2,6 +2,7 @@ import { exactJson, unquoted } from '../../../client/src/exact-json.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { counted } from '../output/output.js';
 import { prefixToRecover } from './folder-options.js';
 import type { RecoveryFlags } from './folder-options.js';
 import { PastFolder } from './past-folder.js';
@@ -24,6 +25,10 @@ export async function rollBackFolder(context: Context<FolderRollbackFlags>, give
     throw new CommandFailure(`The cluster is only at revision ${revision}. ${remedy}`, exitCodes.notFound);
   }
   const folder = await folderAt(client, prefix, options.to);
+  const [example] = folder.erased;
+  if (example !== undefined) {
+    context.output.note(`Skipped ${counted(folder.erased.size, 'erased key')}, such as ${JSON.stringify(example)}.`);
+  }
   folder.requireKeys({ place: `at revision ${options.to}`, remedy: `${remedy} For a single key, omit --prefix.` });
   await folder.writeBack(context);
 }
@@ -32,7 +37,7 @@ async function folderAt(client: RaftdbClient, prefix: string, revision: number):
   const folder = new PastFolder(prefix, 'history');
   let after: string | undefined;
   do {
-    const { items, next } = await pastPage(client, { prefix, revision, after, limit: pageKeys });
+    const { items, erased = [], next } = await pastPage(client, { prefix, revision, after, limit: pageKeys });
     for (const { key, value, encoding, expiring } of items) {
       if (expiring === true) {
         folder.skip(key);
@@ -41,6 +46,7 @@ async function folderAt(client: RaftdbClient, prefix: string, revision: number):
         folder.add(encoding === undefined ? { key, json } : { key, bytes: Buffer.from(unquoted(json), encoding) });
       }
     }
+    erased.forEach((key) => folder.erased.add(key));
     after = next ?? undefined;
   } while (after !== undefined);
   return folder;

@@ -21,8 +21,8 @@ export async function noteUndo(context: Context<unknown>, { prefix, revision, ke
   const { client, output } = context;
   try {
     const range = { prefix, revision, limit: 100, keysOnly: true };
-    const { items, next } = await pastPage(client, range, { timeoutMs: checkTimeoutMs });
-    if (next === null && items.every(({ expiring }) => expiring === true)) {
+    const { items, erased, next } = await pastPage(client, range, { timeoutMs: checkTimeoutMs });
+    if (next === null && erased === undefined && items.every(({ expiring }) => expiring === true)) {
       output.note(`All keys under ${JSON.stringify(prefix)} had a lease or TTL, so a rollback cannot restore them.`);
       return;
     }

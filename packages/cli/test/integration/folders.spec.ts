@@ -288,13 +288,18 @@ it('refuses a revision in the future, and points to backups for one before a res
   }
 });
 
-it('names the erased key that keeps a folder from a rollback, and rolls back a subfolder without it', async () => {
-  const { revision } = await cli.client.putMany({ 'a/secret': 1, 'a/b/x': 1 });
+it('rolls a folder back around its erased keys, and prunes none of them', async () => {
+  const { revision } = await cli.client.putMany({ 'a/closed': 1, 'a/leak': 1, 'a/b/x': 1, 'a/z': 1 });
   await cli.client.deletePrefix('a/');
-  await cli.client.erase('a/secret');
-  expect(await rollBack(revision)).toMatchObject(failure(4, '"a/secret" was erased'));
-  await rollBack(revision, { prefix: 'a/b' });
-  expect(await cli.stored()).toEqual({ 'a/b/x': '1' });
+  await cli.client.putMany({ 'a/leak': 2, 'a/new': 2 });
+  await cli.client.erase('a/closed');
+  await cli.client.erase('a/leak');
+
+  expect(await rollBack(revision, { prune: true })).toMatchObject({
+    code: 0,
+    errors: expect.stringContaining('Skipped 2 erased keys, such as "a/closed".'),
+  });
+  expect(await cli.stored()).toEqual({ 'a/b/x': '1', 'a/leak': '2', 'a/z': '1' });
 });
 
 it('holds at most 100,000 keys', () => {

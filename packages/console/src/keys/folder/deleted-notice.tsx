@@ -17,18 +17,20 @@ export function DeletedNotice({ prefix, result }: { readonly prefix: string; rea
     [],
     30_000,
   );
-  const undo = hasCode(error, 'REVISION_GONE') ? (
-    <>
-      The history no longer has them. To restore them from a backup, run{' '}
-      <code>raftctl restore LOCATION --prefix FOLDER</code>.
-    </>
-  ) : (
-    <>
-      To undo (except keys with a lease or TTL)
-      {result.deleted > treeKeysMax && `, run this for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
-      <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
-    </>
-  );
+  // A rollback skips erased keys.
+  const undo =
+    hasCode(error, 'REVISION_GONE') && error.details.erasedKey === undefined ? (
+      <>
+        The history no longer has them. To restore them from a backup, run{' '}
+        <code>raftctl restore LOCATION --prefix FOLDER</code>.
+      </>
+    ) : (
+      <>
+        To undo (except keys with a lease or TTL)
+        {result.deleted > treeKeysMax && `, run this for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
+        <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
+      </>
+    );
   return (
     <Notice tone="good" title={`Deleted ${plural(result.deleted, 'key')}`}>
       {result.deleted > 0 && undo}
