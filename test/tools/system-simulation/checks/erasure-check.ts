@@ -49,7 +49,7 @@ export function requireFinishedErases(world: World): void {
   for (const machine of erasedIndex === 0 ? [] : deployment.wanted) {
     report.count('eraseFinished');
     requireNothingErased(world, machine);
-    if (machine.disk.erasedIndex < erasedIndex) {
+    if (machine.disk.erasedIndex < erasedIndex || machine.disk.hasRemnants) {
       report.violate('erasure', `${machine.id} has not finished the erase at entry ${erasedIndex}`);
     }
   }

@@ -79,7 +79,7 @@ export class Disk extends InMemoryDisk {
       };
     }
     return {
-      log: this.withLateCompletion(log, ['write', 'setClusterId', 'setRival', 'compact', 'purge']),
+      log: this.withLateCompletion(log, ['write', 'setClusterId', 'setRival', 'compact', 'purge', 'scrub']),
       snapshots: this.withLateCompletion(snapshots, ['write', 'commit']),
     };
   }
@@ -103,11 +103,12 @@ export class Disk extends InMemoryDisk {
 
   private withLateCompletion<Store extends object>(store: Store, methods: readonly (keyof Store)[]): Store {
     for (const name of methods) {
-      const method = store[name] as (...args: unknown[]) => Promise<void>;
-      const delayed = async (...args: unknown[]): Promise<void> => {
-        await method.apply(store, args);
+      const method = store[name] as (...args: unknown[]) => Promise<unknown>;
+      const delayed = async (...args: unknown[]): Promise<unknown> => {
+        const result = await method.apply(store, args);
         this.onEffect?.();
         await this.wait(1);
+        return result;
       };
       Object.assign(store, { [name]: delayed });
     }
