@@ -47,6 +47,7 @@ export class Worker {
 }
 
 function start(): ChildProcess {
-  const execArgv = ['--import', 'tsx', '--max-semi-space-size=64'];
+  // V8 aborts if it deoptimizes a function during a fast call of native code, such as the ledger's `Buffer.compare`.
+  const execArgv = ['--import', 'tsx', '--max-semi-space-size=64', '--no-turbo-fast-api-calls'];
   return fork(fileURLToPath(new URL('worker-main.ts', import.meta.url)), { execArgv });
 }
