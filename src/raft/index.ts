@@ -21,3 +21,4 @@ export {
   writeEntriesBlock,
 } from './state/entry-codec.js';
 export { logLimits } from './replication/log-capacity.js';
+export { durableIndexOf } from './replication/commit.js';

@@ -1,4 +1,5 @@
 import type { ScrubRequest, ScrubResponse, ScrubStep, ScrubVerdict } from '../ports/member-messages.js';
+import { durableIndexOf } from '../../raft/index.js';
 import type { LogIndex, NodeId, RaftCore } from '../../raft/index.js';
 import type { MemberMessenger } from './member-messenger.js';
 
@@ -109,7 +110,7 @@ export class ScrubTurns {
       this.barrier = { index: state.commitIndex, tick: state.now };
     }
     const { index } = this.barrier;
-    const current = healthy.filter((voter) => this.storedBy(voter) >= index);
+    const current = healthy.filter((voter) => durableIndexOf(state, voter) >= index);
     if (current.length < quorumSize || state.leadershipTransfer !== null) {
       return null;
     }
@@ -126,11 +127,6 @@ export class ScrubTurns {
       ...(id === state.config.nodeId ? [this.askedTick, this.own?.sinceTick] : []),
     ];
     return ticks.some((tick) => state.now - (tick ?? -Infinity) < stepHeartbeats * state.config.heartbeatIntervalTicks);
-  }
-
-  private storedBy(id: NodeId): LogIndex {
-    const { config, log, progress } = this.core.state;
-    return id === config.nodeId ? log.writes.durableIndex : (progress.get(id)?.matchIndex ?? 0);
   }
 
   private isPast(tick: number, timeouts: number): boolean {

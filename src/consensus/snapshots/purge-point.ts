@@ -1,3 +1,4 @@
+import { durableIndexOf } from '../../raft/index.js';
 import type { LogIndex, RaftCore } from '../../raft/index.js';
 
 /** A leader keeps the entries for at most this many election timeouts for a follower, which would otherwise need a snapshot. */
@@ -49,7 +50,7 @@ export class PurgePoint {
     return (
       state.isLeader &&
       state.now - this.wantedTick < followerTimeoutsMax * state.config.electionTimeoutTicks &&
-      state.otherMembers.some((id) => state.isHealthy(id) && (state.progress.get(id)?.matchIndex ?? 0) < this.wanted)
+      state.otherMembers.some((id) => state.isHealthy(id) && durableIndexOf(state, id) < this.wanted)
     );
   }
 }

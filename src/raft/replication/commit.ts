@@ -25,7 +25,7 @@ export function advanceCommitIndex(state: RaftState): boolean {
 }
 
 /** What `id` is known to store: for the leader itself what its own disk holds, not what is in memory (§10.2.1). */
-function durableIndexOf(state: RaftState, id: NodeId): LogIndex {
+export function durableIndexOf(state: RaftState, id: NodeId): LogIndex {
   if (id === state.config.nodeId) {
     return state.log.writes.durableIndex;
   }
