@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { keyEraseLevel } from '../shared/rules/erase-level.js';
 import { Metrics } from '../platform/metrics/metrics.js';
 import { Clock } from './ports/clock.port.js';
 import { LogStore } from './ports/log-store.port.js';
@@ -10,9 +11,6 @@ import { CONSENSUS_SETTINGS } from './consensus.config.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import type { RaftNode } from './raft-node.js';
 import { Replica } from './replica.js';
-
-/** From this feature level on, every member reads the messages about turns. */
-const turnLevel = 10;
 
 /** The steps of a purge that wait for the loop and the other members. They reject if the node stops or reloads meanwhile. */
 @Injectable()
@@ -45,7 +43,7 @@ export class PurgeSteps {
    * @returns The milliseconds that the turn took; null if there was none.
    */
   async scrub(node: RaftNode, signal: AbortSignal): Promise<number | null> {
-    if (this.stateMachine.level < turnLevel || !(await this.awaitTurn(node, signal))) {
+    if (this.stateMachine.level < keyEraseLevel || !(await this.awaitTurn(node, signal))) {
       await this.log.scrub(this.ifLarge(node));
       return null;
     }
@@ -80,9 +78,9 @@ export class PurgeSteps {
     if (configuration.voterIds.filter((id) => id !== config.nodeId).length < configuration.quorumSize) {
       return { text: `${tooLarge} the node runs, with fewer than three voters. Restart the node`, needsOperator: true };
     }
-    return this.stateMachine.level < turnLevel
+    return this.stateMachine.level < keyEraseLevel
       ? {
-          text: `${tooLarge} the feature level is below ${turnLevel}. Raise it, or restart the node`,
+          text: `${tooLarge} the feature level is below ${keyEraseLevel}. Raise it, or restart the node`,
           needsOperator: true,
         }
       : { text: `${tooLarge} the other voters are no healthy majority. The node waits for them`, needsOperator: false };

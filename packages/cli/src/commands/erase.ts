@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { Cluster } from '../../../../src/shared/protocol/cluster.js';
+import { keyEraseLevel } from '../../../../src/shared/rules/erase-level.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
@@ -16,9 +17,6 @@ interface EraseFlags {
   readonly yes?: boolean;
   readonly wait?: string;
 }
-
-/** Below this feature level, an erase cuts the history of all keys. */
-const singleKeyLevel = 10;
 
 const spelling = 'Check its spelling: erase takes one key, not a folder.';
 
@@ -38,7 +36,7 @@ async function erase(context: Context<EraseFlags>, key = ''): Promise<void> {
   const name = inLine(JSON.stringify(key));
   const revision = (await newestChange(client, key))?.revision;
   const { level } = await client.request<Cluster>('GET', '/cluster');
-  if (level < singleKeyLevel && revision !== undefined) {
+  if (level < keyEraseLevel && revision !== undefined) {
     output.note(
       `At feature level ${level}, this also discards the history of all keys before revision ${revision}. After \`raftctl level raise\`, it does not.`,
     );
