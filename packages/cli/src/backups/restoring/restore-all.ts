@@ -2,6 +2,7 @@ import type { StoredToken } from '../../../../../src/shared/protocol/stored-toke
 import type { Context } from '../../command.js';
 import { confirm } from '../../confirm.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
+import { skippedLifetimes } from '../../import-export/entry.js';
 import { counted } from '../../output/output.js';
 import { createTokens, planTokens } from './restore-tokens.js';
 import type { TokenPlan } from './restore-tokens.js';
@@ -99,7 +100,7 @@ function report(
     const { keys, revision, leftOut } = restored;
     const at = revision === undefined ? '' : ` at revision ${revision}`;
     lines.push(
-      `${verb} ${counted(keys, 'key')} from ${file}${at}. Skipped ${leftOut} with a lease or an expired or unknown TTL.`,
+      `${verb} ${counted(keys, 'key')} from ${file}${at}. Skipped ${leftOut} with ${skippedLifetimes('backup')}.`,
     );
   }
   if (plan !== null) {
