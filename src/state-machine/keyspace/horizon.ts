@@ -22,8 +22,11 @@ export interface Horizon {
   readonly erasedKey?: string;
 }
 
-/** The horizon that erases have given some keys, if it is after `revision`; otherwise null. */
+/** The horizon that erases have given some keys, if it is after `revision`; otherwise null. A page that marks erased keys has none. */
 export function erasedHorizonAfter(erased: ErasedKeys, revision: number, scope: KeyScope): Horizon | null {
+  if ('markErased' in scope && scope.markErased === true) {
+    return null;
+  }
   const found =
     'key' in scope
       ? erased.get(scope.key)
@@ -31,13 +34,12 @@ export function erasedHorizonAfter(erased: ErasedKeys, revision: number, scope: 
   return found !== undefined && revision < found.oldest ? { oldest: found.oldest, erasedKey: found.key } : null;
 }
 
-/** Accepts the keys that a page of a listing, or one after it, can depend on. One that marks erased keys needs none. */
+/** Accepts the keys that a page of a listing, or one after it, can depend on. */
 function coverOf({
   prefix,
   after = null,
   delimiter = '',
-  markErased = false,
 }: Extract<KeyScope, { prefix: string }>): (key: string) => boolean {
   const from = delimiter === '' ? rangeOf({ prefix, after }).from : firstForm({ prefix, after, delimiter });
-  return (key) => !markErased && from !== null && key.startsWith(prefix) && toOrderedForm(key) >= from;
+  return (key) => from !== null && key.startsWith(prefix) && toOrderedForm(key) >= from;
 }
