@@ -59,10 +59,11 @@ export async function rebuildTable(
   } catch (error) {
     const { code, severity, message } = nativeError(error);
     // An error that the server has not sent may have broken the session.
-    if (severity !== '') {
-      await session.query('RESET statement_timeout');
+    if (severity === '') {
+      throw error;
     }
-    if (severity === '' || isFull(toPostgresError(error))) {
+    await session.query('RESET statement_timeout');
+    if (isFull(toPostgresError(error))) {
       throw error;
     }
     return code === lockNotAvailable ? causes.lock : `Postgres has refused to rebuild the table (${message})`;
