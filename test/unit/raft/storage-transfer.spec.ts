@@ -72,24 +72,17 @@ describe('a leader whose storage stalls', () => {
     expect(node.state.isLeader).toBe(true);
   });
 
-  it('stays while the others are about as slow, and transfers once it takes five times as long', () => {
+  it.each([
+    ['five times as long', false, 4],
+    ['thirty times as long behind a scrub', true, 29],
+  ])('stays while the others are about as slow, and transfers once it takes %s', (_how, isScrubbing, timeouts) => {
     const node = leader();
+    node.core.recordScrubbing(isScrubbing);
     stall(node);
     pass(node, electionTicks);
     hear(node, 'b', 2);
     hear(node, 'c', 2);
-    expect(pass(node, 4 * electionTicks - 1)).toEqual([]);
-    expect(pass(node, 1)).toEqual(['a->b TimeoutNow term=1']);
-  });
-
-  it('stays six times as long behind a scrub', () => {
-    const node = leader();
-    node.core.recordScrubbing(true);
-    stall(node);
-    pass(node, electionTicks);
-    hear(node, 'b', 2);
-    hear(node, 'c', 2);
-    expect(pass(node, 29 * electionTicks - 1)).toEqual([]);
+    expect(pass(node, timeouts * electionTicks - 1)).toEqual([]);
     expect(pass(node, 1)).toEqual(['a->b TimeoutNow term=1']);
   });
 
