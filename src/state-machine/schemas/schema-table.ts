@@ -1,4 +1,4 @@
-import { coveringPrefix, floorIndex, widestPrefixes } from '../../shared/lib/sorted-strings.js';
+import { NestedPrefixes } from '../../shared/lib/nested-prefixes.js';
 import type { Command } from '../commands/commands.js';
 import type { KeyScope } from '../commands/auth-commands.js';
 import { schemaBytes } from '../commands/schema-codec.js';
@@ -25,11 +25,7 @@ export class SchemaTable {
   /** Adds nothing to the checksum of the state while there are no schemas. */
   readonly checksum: Hash64;
   private readonly byKey = new Map<string, Schema>();
-  /** Sorted, so that each comes after those that cover it. */
-  private readonly prefixes: string[] = [];
-  /** For each of the prefixes, its schema and the index of the longest one that covers it, or -1. */
-  private readonly links: { readonly schema: Schema; readonly outer: number }[] = [];
-  private readonly widest: readonly string[];
+  private readonly byPrefix: NestedPrefixes<{ readonly prefix: string; readonly schema: Schema }>;
 
   /** @param schemas - Of two with the same scope, the later one counts. */
   constructor(schemas: readonly Schema[]) {
@@ -42,13 +38,12 @@ export class SchemaTable {
       sum.add(new EntryHasher(hashDomain).text(idOf(scope)).number(Number(isNested)).text(text).finish());
       if ('key' in scope) {
         this.byKey.set(scope.key, schema);
-      } else {
-        this.links.push({ schema, outer: this.longestPrefixOf(scope.prefix) });
-        this.prefixes.push(scope.prefix);
       }
     }
     this.checksum = sum.value();
-    this.widest = widestPrefixes(this.prefixes);
+    this.byPrefix = new NestedPrefixes(
+      this.all.flatMap((schema) => ('key' in schema.scope ? [] : { prefix: schema.scope.prefix, schema })),
+    );
   }
 
   /** 53 bits of the checksum. */
@@ -83,28 +78,19 @@ export class SchemaTable {
   covering(key: string): Schema[] {
     const own = this.byKey.get(key);
     const schemas = own === undefined ? [] : [own];
-    for (let link = this.links[this.longestPrefixOf(key)]; link !== undefined; link = this.links[link.outer]) {
-      schemas.push(link.schema);
+    for (let link = this.byPrefix.narrowest(key); link !== undefined; link = link.outer) {
+      schemas.push(link.item.schema);
     }
     return schemas;
   }
 
   private coversAny(writes: Iterable<{ readonly key: string }>): boolean {
     for (const { key } of writes) {
-      if (this.byKey.has(key) || coveringPrefix(this.widest, key) !== undefined) {
+      if (this.byKey.has(key) || this.byPrefix.narrowest(key) !== undefined) {
         return true;
       }
     }
     return false;
-  }
-
-  /** An index of the prefixes, or -1. Every prefix of `text` also covers the last one that is not above it. */
-  private longestPrefixOf(text: string): number {
-    let index = floorIndex(this.prefixes, text);
-    while (index !== -1 && !text.startsWith(this.prefixes[index] ?? '')) {
-      index = this.links[index]?.outer ?? -1;
-    }
-    return index;
   }
 }
 
