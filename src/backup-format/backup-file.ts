@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ByteWriter } from '../shared/lib/bytes.js';
-import { schemaBlock, schemaLevel, tokenBackupLevel, writeToken } from '../state-machine/index.js';
+import { schemaBlock, schemaLevel, tokenBackupLevel, writeLimits, writeToken } from '../state-machine/index.js';
 import type { BackupContents, Token } from '../state-machine/index.js';
 
 /*
  * A backup is one stream of bytes:
  *
  *   preamble   8 bytes: the magic, then the format version
- *   blocks     u32 length, then that many bytes; the header, in form 3 one for each token, from level 6 on the schemas, then keys
+ *   blocks     u32 length, then that many bytes; the header, from form 3 on one for each token, from level 6 on the schemas, then keys
  *   end        u32 0, then the SHA-256 of everything before it
  *
  *   header     cluster id text, revision u53, number of keys u53, time of the backup u53 (milliseconds since 1970); from form 2 on the
- *              level u53; in form 3 whether tokens were required u8, and their number u32
+ *              level u53; from form 3 on whether tokens were required u8, and their number u32; in form 4 the limits of limit-codec.ts
  *   token      see auth-codec.ts
  *   schemas    see schema-codec.ts
  *   keys       in byte order, see key-record.ts; an expiry is in Unix time, or in log time if it is below `unixTimeMsMin` (ADR 5)
@@ -21,8 +21,11 @@ import type { BackupContents, Token } from '../state-machine/index.js';
 /** The year 2001 in Unix time. Log time starts at 0, and would need 31 years to get here. */
 export const unixTimeMsMin = 1e12;
 
-/** Versions of the form above: a store at level 0 has the first, any other the second, and one with tokens, or of a cluster that requires them, the third. A reader refuses a newer one. */
-export const backupFormats = { plain: 1, levelled: 2, withTokens: 3 } as const;
+/**
+ * Versions of the form above: a store at level 0 has the first, any other the second, one with tokens, or of a cluster that requires
+ * them, the third, and one with limits of prefixes the fourth. A reader refuses a newer one.
+ */
+export const backupFormats = { plain: 1, levelled: 2, withTokens: 3, withLimits: 4 } as const;
 
 /** The token that a backup leaves out. */
 export { rootTokenId } from '../state-machine/index.js';
@@ -67,7 +70,7 @@ export function ageEncodingOf(start: Uint8Array): 'binary' | 'armored' | null {
 /** Writes a backup piece by piece. Between two pieces other work of the event loop runs. */
 export async function* backupPieces(
   origin: Pick<BackupHeader, 'clusterId' | 'createdMs'>,
-  { revision, level, keyCount, blocks, schemas }: BackupContents,
+  { revision, level, keyCount, blocks, schemas, limits }: BackupContents,
   tokens: BackupTokens = { areRequired: false, all: null },
 ): AsyncGenerator<Uint8Array, void> {
   const hash = createHash('sha256');
@@ -75,9 +78,13 @@ export async function* backupPieces(
     hash.update(bytes);
     return bytes;
   };
-  const format = tokens.all !== null || tokens.areRequired ? 'withTokens' : level > 0 ? 'levelled' : 'plain';
-  yield pass(Uint8Array.of(...backupMagic, backupFormats[format]));
-  yield pass(framed(headerBlock(format, { ...origin, revision, level, keyCount }, tokens)));
+  const format = formatOf({ level, limits }, tokens);
+  yield pass(Uint8Array.of(...backupMagic, format));
+  const header = writeHeader(format, { ...origin, revision, level, keyCount }, tokens);
+  if (format >= backupFormats.withLimits) {
+    writeLimits(header, limits);
+  }
+  yield pass(framed(header.finish()));
   for (const token of tokens.all ?? []) {
     const writer = new ByteWriter();
     writeToken(writer, token);
@@ -95,19 +102,30 @@ export async function* backupPieces(
   yield hash.digest();
 }
 
-function headerBlock(
-  format: keyof typeof backupFormats,
+/** The lowest that has room for the contents, so that older programs can read the backup if possible. */
+function formatOf({ level, limits }: Pick<BackupContents, 'level' | 'limits'>, tokens: BackupTokens): number {
+  if (limits.length > 0) {
+    return backupFormats.withLimits;
+  }
+  if (tokens.all !== null || tokens.areRequired) {
+    return backupFormats.withTokens;
+  }
+  return level > 0 ? backupFormats.levelled : backupFormats.plain;
+}
+
+function writeHeader(
+  format: number,
   { clusterId, revision, keyCount, createdMs, level }: Omit<BackupHeader, 'requiresTokens' | 'tokenCount'>,
   tokens: BackupTokens,
-): Uint8Array {
+): ByteWriter {
   const header = new ByteWriter().text(clusterId).u53(revision).u53(keyCount).u53(createdMs);
-  if (format !== 'plain') {
+  if (format >= backupFormats.levelled) {
     header.u53(Math.min(level, tokens.all === null ? backupLevelMax : tokenBackupLevel));
   }
-  if (format === 'withTokens') {
+  if (format >= backupFormats.withTokens) {
     header.u8(Number(tokens.areRequired)).u32(tokens.all?.length ?? 0);
   }
-  return header.finish();
+  return header;
 }
 
 function framed(block: Uint8Array): Uint8Array {

@@ -5,6 +5,7 @@ import { PieceCollector } from '../shared/lib/piece-collector.js';
 import {
   backupBlockBytesMax,
   levelMax,
+  readLimits,
   readToken,
   RecordReader,
   restorableOf,
@@ -13,7 +14,7 @@ import {
   tokenBackupLevel,
   tokensMax,
 } from '../state-machine/index.js';
-import type { Schema, Token } from '../state-machine/index.js';
+import type { PrefixLimit, Schema, Token } from '../state-machine/index.js';
 import { ageEncodingOf, backupFormats, backupMagic, lengthBytes, preambleBytes, unixTimeMsMin } from './backup-file.js';
 import type { BackupHeader } from './backup-file.js';
 
@@ -40,6 +41,8 @@ export class BackupReader {
   usedBytes = 0;
   /** Undefined before they were read, and below `schemaLevel`. */
   schemas: readonly Schema[] | undefined;
+  /** Undefined before they were read, and if the backup has none. */
+  limits: readonly PrefixLimit[] | undefined;
   private readonly hash: Hash = createHash('sha256');
   private expects: 'preamble' | 'length' | 'block' | 'digest' | 'nothing' = 'preamble';
   private readonly collector = new PieceCollector(new Uint8Array(preambleBytes));
@@ -149,7 +152,10 @@ export class BackupReader {
 
   private takeBlock(block: Uint8Array): Uint8Array | null {
     if (this.found === null) {
-      this.found = readHeader(new ByteReader(block), this.version);
+      const reader = new ByteReader(block);
+      this.found = readHeader(reader, this.version);
+      this.limits = this.version >= backupFormats.withLimits ? readLimits(reader) : undefined;
+      reader.end();
       this.tokensLeft = this.found.tokenCount ?? 0;
       return null;
     }
@@ -214,10 +220,10 @@ function readPreamble(preamble: Uint8Array): number {
     'it is not a raftdb backup',
   );
   const version = preamble[backupMagic.length] ?? 0;
-  const { plain, withTokens } = backupFormats;
+  const { plain, withLimits } = backupFormats;
   requireThat(
-    version >= plain && version <= withTokens,
-    `it has format ${version}, this program reads up to ${withTokens}`,
+    version >= plain && version <= withLimits,
+    `it has format ${version}, this program reads up to ${withLimits}`,
   );
   return version;
 }
@@ -230,12 +236,11 @@ function readHeader(reader: ByteReader, version: number): BackupHeader {
     createdMs: reader.u53(),
     level: version === backupFormats.plain ? 0 : reader.u53(),
   };
-  const [requiresTokens, count] = version === backupFormats.withTokens ? [reader.flag(), reader.u32()] : [false, 0];
-  reader.end();
+  const [requiresTokens, count] = version >= backupFormats.withTokens ? [reader.flag(), reader.u32()] : [false, 0];
   requireThat(header.level <= levelMax, `it is of level ${header.level}, this program reads up to ${levelMax}`);
   requireThat(count <= tokensMax, `it has more than ${tokensMax} tokens`);
   // The level tells a backup of a cluster that has no tokens from one that leaves them out.
-  const hasTokens = version === backupFormats.withTokens && (count > 0 || header.level >= tokenBackupLevel);
+  const hasTokens = version >= backupFormats.withTokens && (count > 0 || header.level >= tokenBackupLevel);
   return { ...header, requiresTokens, tokenCount: hasTokens ? count : null };
 }
 

@@ -29,8 +29,10 @@ import { LockLimits } from './lock/lock-limits.js';
 import { LockListService } from './lock/lock-list.service.js';
 import { LockWaits } from './lock/lock-waits.js';
 import { LockService } from './lock/lock.service.js';
+import { LimitService } from './quota/limit.service.js';
 import { MemoryGuard } from './quota/memory-guard.js';
 import { QuotaService } from './quota/quota.service.js';
+import { UsageService } from './quota/usage.service.js';
 import { SchemaService } from './schema/schema.service.js';
 import { StoredValueCheck } from './schema/stored-value-check.js';
 import { TokenMetrics } from './token/token-metrics.js';
@@ -53,6 +55,7 @@ const exported = [
   KeyService,
   LagMonitor,
   LeaseService,
+  LimitService,
   LockListService,
   LockService,
   NodeSecrets,
@@ -66,6 +69,7 @@ const exported = [
   TxnService,
   BatchService,
   UnauthorizedClients,
+  UsageService,
   WatchService,
 ];
 

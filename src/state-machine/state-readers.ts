@@ -3,6 +3,7 @@ import type { IdempotencyTable } from './idempotency/idempotency-table.js';
 import type { Keyspace } from './keyspace/index.js';
 import type { Leases } from './leases/leases.js';
 import type { Locks } from './locks/locks.js';
+import type { PrefixLimits } from './quota/prefix-limits.js';
 import type { Quota } from './quota/quota.js';
 import type { Schemas } from './schemas/schemas.js';
 import type { State } from './state.js';
@@ -15,9 +16,13 @@ import type { State } from './state.js';
 export interface LaggingState extends Readonly<
   Pick<State, 'timeMs' | 'memoryBytes' | 'nextExpiryMs' | 'rememberedResult'>
 > {
-  readonly keyspace: Pick<Keyspace, 'revision' | 'oldestRevision' | 'keyCount' | 'history' | 'versionBytes'>;
+  readonly keyspace: Pick<
+    Keyspace,
+    'revision' | 'oldestRevision' | 'keyCount' | 'history' | 'versionBytes' | 'runningTotal'
+  >;
   readonly idempotency: Pick<IdempotencyTable, 'entryCount' | 'bytes' | 'memoryBytes' | 'nextExpiryMs'>;
   readonly quota: Pick<Quota, 'capacities' | 'usedBytes' | 'dataBytes'>;
+  readonly limits: Pick<PrefixLimits, 'all'>;
   readonly schemas: Pick<Schemas, 'table'>;
   readonly leases: Pick<Leases, 'size' | 'find' | 'list'>;
   readonly auth: Pick<Auth, 'tokens' | 'refusal'>;

@@ -14,5 +14,6 @@ export function gatewayOver(raft: Pick<RaftService, 'proposeOwn'>, level = level
     unused,
     unused,
     unused,
+    unused,
   );
 }

@@ -27,9 +27,6 @@ export class TokenGuard implements CanActivate {
       this.hosts.require(request.headers);
     }
     const credentials = credentialsOf(request);
-    if (credentials !== null) {
-      request.identify = authenticator.identifier(credentials);
-    }
     if (authenticator.isDisabled) {
       // The cluster may have tokens that this node has not applied yet, and a retry is recognized by the name of its
       // token.

@@ -11,7 +11,7 @@ import type { RouteLimit } from '../requests/route-policy.decorator.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import type { RequestHook } from './request-hook.js';
 
-/** Applies the per-client limits. A Nest guard would run after the body is read. */
+/** Identifies the client of each request, counts it and applies the per-client limits. A Nest guard would run after the body is read. */
 @Injectable()
 export class RateLimit {
   constructor(
@@ -20,11 +20,7 @@ export class RateLimit {
     private readonly store: KeyValueStore,
   ) {}
 
-  /** Null if there are no limits. */
-  hook(sender: ResponseSender): RequestHook | null {
-    if (!this.limits.isOn) {
-      return null;
-    }
+  hook(sender: ResponseSender): RequestHook {
     return (request, reply, done) => {
       const problem = this.admit(request, reply);
       if (problem === null) {
@@ -47,7 +43,7 @@ export class RateLimit {
     }
     const caller = new HttpCaller(request);
     this.limits.countRequest(caller);
-    const limit = clientLimitOf(request);
+    const limit = this.limits.isOn ? clientLimitOf(request) : 'none';
     return limit === 'none' || limit === 'service' ? null : this.charge(caller, limit, reply);
   }
 

@@ -37,6 +37,7 @@ export function makeDocument(app: INestApplication): OpenAPIObject {
     .addTag('locks', 'Distributed locks with fencing tokens.')
     .addTag('leases', 'Expire keys and locks unless a client keeps them alive.')
     .addTag('schemas', 'JSON Schemas that the values of keys must satisfy.')
+    .addTag('usage', 'What each folder takes, and limits for prefixes.')
     .addTag('discovery', 'Registered instances, for other programs.')
     .addTag('cluster', 'Membership, status, backup and recovery.')
     .addTag('tokens', 'Authentication and permissions.')

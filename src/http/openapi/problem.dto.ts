@@ -66,5 +66,8 @@ export const problemSchema = z
     scope: z.string().optional().meta({ description: 'With `EXPIRY_REJECTED`: the scope for `Raftdb-Expiry`.' }),
     usedBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: bytes in use.' }),
     limitBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: the quota in bytes.' }),
+    prefix: z.string().optional().meta({ description: 'With a 507 caused by the limit of a prefix: that prefix.' }),
+    maxBytes: z.int().optional().meta({ description: 'With `prefix`: its limit, if that on bytes is reached.' }),
+    maxKeys: z.int().optional().meta({ description: 'With `prefix`: its limit, if that on keys is reached.' }),
   })
   .meta({ id: 'Problem', description: 'An error (RFC 9457). Some codes add further fields.' });

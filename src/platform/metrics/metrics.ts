@@ -135,6 +135,11 @@ export class Metrics {
   readonly keys = this.gauge('store_keys', 'Number of keys on this node.');
   readonly storeUsedBytes = this.gauge('store_used_bytes', 'Bytes that count towards the quota.');
   readonly storeLimitBytes = this.gauge('store_limit_bytes', 'The quota: the lowest store-bytes-max of all members.');
+  readonly prefixUsed = this.gauge('prefix_used', 'The bytes or keys of a prefix that has a limit.', [
+    'prefix',
+    'resource',
+  ]);
+  readonly prefixLimit = this.gauge('prefix_limit', 'The limit of a prefix, in bytes or keys.', ['prefix', 'resource']);
   readonly idempotencyBytes = this.gauge('idempotency_bytes', 'Memory of the remembered responses.');
   readonly memoryLimitBytes = this.gauge('memory_limit_bytes', 'Memory that this node may use.');
   readonly watches = this.gauge('watches', 'Open watches on this node.');
@@ -171,14 +176,12 @@ export class Metrics {
     ['method', 'route', 'status'],
   );
 
-  readonly clientRequests = this.counter(
-    'client_requests_total',
-    'Requests by token name, including refused ones; only while a per-client limit is set.',
-    ['token'],
-  );
+  readonly clientRequests = this.counter('client_requests_total', 'Requests by token name, including refused ones.', [
+    'token',
+  ]);
   readonly clientRefusals = this.counter(
     'client_refusals_total',
-    'Requests refused by a per-client limit, by token name and limit.',
+    'Requests refused by a per-client limit or that of a prefix, by token name and limit.',
     ['token', 'limit'],
   );
 

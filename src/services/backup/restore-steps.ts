@@ -94,6 +94,7 @@ export class RestoreSteps {
       chunkCount: this.chunks,
       keyCount: this.keyCount,
       schemas: this.reader.schemas,
+      limits: this.reader.limits,
     };
   }
 

@@ -21,6 +21,7 @@ import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { Problem } from '../context/problem.js';
 import type { RequestContext, Client } from '../context/request-context.js';
+import { ClientLimits } from '../limits/client-limits.js';
 import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
 import { validationBusy, Validator } from '../validation/validator.js';
@@ -55,7 +56,7 @@ type Unrestricted = { kind: 'level' | 'history' | 'quota' } | { step: 'expire' |
 type OwnResultKind<C extends Command, I extends Idempotency | null> =
   | ResultKindOf<C>
   | (C extends Unrestricted ? never : AccessRefusal['kind'])
-  | (C extends { step: 'acquire' } ? 'quotaExceeded' : never)
+  | (C extends { step: 'acquire' } ? 'quotaExceeded' | 'prefixFull' : never)
   | (I extends null ? never : 'idempotencyKeyReused' | 'idempotencyTableFull');
 
 /** The only way by which a command reaches the log. Every method can throw `ConsensusError`. */
@@ -71,6 +72,7 @@ export class Gateway {
     private readonly store: KeyValueStore,
     private readonly validator: Validator,
     private readonly expiries: Expiries,
+    private readonly clients: ClientLimits,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -163,6 +165,9 @@ export class Gateway {
     }
     if (result.kind === 'expiryRejected') {
       throw this.expiries.rejection(this.store.peek().timeMs);
+    }
+    if (result.kind === 'prefixFull') {
+      this.clients.countFullPrefix(context);
     }
     if (isSharedRefusal(result)) {
       throw this.problemOf(result, context.client);

@@ -1,6 +1,7 @@
+import { counted } from '../../shared/lib/counted.js';
 import { sizeText } from '../../shared/lib/size-text.js';
 import { handleResult, keysPerLeaseMax } from '../../state-machine/index.js';
-import type { CommandResult, Horizon, ResultHandlers } from '../../state-machine/index.js';
+import type { CommandResult, Horizon, Result, ResultHandlers } from '../../state-machine/index.js';
 import { accessProblem } from '../auth/access.js';
 import type { Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
@@ -16,6 +17,7 @@ const problems = {
     new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.'),
   idempotencyTableFull: () =>
     new Problem('OVERLOADED', `No more idempotency keys can be stored; nothing was changed. ${responsesRemedy}`),
+  prefixFull,
   lockLost,
   lockTableFull: () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
   leaseNotFound,
@@ -55,6 +57,16 @@ export function refuseWith<R>(problemOf: (result: R) => Problem): (result: R) =>
   return (result) => {
     throw problemOf(result);
   };
+}
+
+/** It leaves out the usage, since the caller may write only a part of the prefix. */
+function prefixFull({ prefix, of, max }: Result<'prefixFull'>): Problem {
+  const amount = of === 'bytes' ? sizeText(max) : counted(max, 'key');
+  return new Problem(
+    'STORAGE_FULL',
+    `The write would take the prefix ${JSON.stringify(prefix)} beyond its limit of ${amount}. Nothing was changed. Delete keys with that prefix, or have an admin raise the limit.`,
+    { members: { prefix, [of === 'bytes' ? 'maxBytes' : 'maxKeys']: max } },
+  );
 }
 
 function lockLost(): Problem {

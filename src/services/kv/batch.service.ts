@@ -1,7 +1,14 @@
 import { Injectable } from '@nestjs/common';
 import { assert } from '../../shared/lib/assert.js';
 import { KeyValueStore, requiredPermissions, readBatchResults } from '../../state-machine/index.js';
-import type { BatchCommand, BatchResult, BatchWrite, Idempotency, Result } from '../../state-machine/index.js';
+import type {
+  BatchCommand,
+  BatchResult,
+  BatchWrite,
+  CommandResult,
+  Idempotency,
+  Result,
+} from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { RequestContext } from '../context/request-context.js';
@@ -86,6 +93,11 @@ export class BatchService {
       await Promise.allSettled(writes.map((write) => this.auditWrite(context, write, applied, outcomeOf)));
     }
     const results = await applied;
+    for (const { kind } of results.values()) {
+      if (kind === 'prefixFull') {
+        this.limits.countFullPrefix(context);
+      }
+    }
     return (write) => outcomeOf(write, results);
   }
 
@@ -134,13 +146,23 @@ export class BatchService {
         return incrementProblem(result, write.command);
       case 'schemaViolation':
         return violationProblem(violations?.get(write.position));
-      case 'forbidden': {
-        const need = [...(requiredPermissions(write) ?? [])][result.permission];
-        assert(need !== undefined, 'a result belongs to the same request');
-        return this.gateway.problemOf({ kind: 'forbidden', need }, context.client);
-      }
       default:
-        return this.gateway.problemOf(result, context.client);
+        return this.gateway.problemOf(completed(result, write), context.client);
     }
   }
+}
+
+/** Adds what a remembered refusal leaves out, because it follows from the write. */
+function completed(result: BatchResult, write: BatchWrite): CommandResult {
+  if (result.kind === 'forbidden') {
+    const need = [...(requiredPermissions(write) ?? [])][result.permission];
+    assert(need !== undefined, 'a result belongs to the same request');
+    return { kind: 'forbidden', need };
+  }
+  if (result.kind === 'prefixFull') {
+    const { command } = write;
+    const key = command.kind === 'put' ? (command.entries.at(0)?.key ?? '') : command.key;
+    return { ...result, prefix: key.slice(0, result.prefixLength) };
+  }
+  return result;
 }

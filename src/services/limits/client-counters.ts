@@ -1,5 +1,4 @@
 import { limitNames } from '../../platform/config/values/client-overrides.js';
-import type { LimitName } from '../../platform/config/values/client-overrides.js';
 import type { Metrics } from '../../platform/metrics/metrics.js';
 
 /** Most token names with series of their own, besides those with overrides. */
@@ -9,29 +8,40 @@ export const labeledNamesMax = 100;
 const noToken = '(no token)';
 const otherTokens = '(other tokens)';
 
+/** The per-client limits, and those of prefixes. */
+const refusalCauses = [...limitNames, 'prefix'] as const;
+
 /** Counts requests and refusals by token name; null stands for clients without a valid token. Addresses are never labels. */
 export class ClientCounters {
-  private readonly labels = new Set<string>();
+  /** By label, the requests since the last scrape. A counter of prom-client would build a key for each request. */
+  private readonly requests = new Map<string, number>();
   private readonly alwaysLabeled: ReadonlySet<string>;
   private namesLeft = labeledNamesMax;
 
   constructor(
-    private readonly metrics: Pick<Metrics, 'clientRequests' | 'clientRefusals'>,
+    private readonly metrics: Pick<Metrics, 'clientRequests' | 'clientRefusals' | 'onScrape'>,
     overriddenNames: readonly string[],
   ) {
     this.alwaysLabeled = new Set([...overriddenNames, noToken, otherTokens]);
+    metrics.onScrape(() => {
+      for (const [token, count] of this.requests) {
+        metrics.clientRequests.inc({ token }, count);
+        this.requests.set(token, 0);
+      }
+    });
   }
 
   countRequest(tokenName: string | null, count: number): void {
-    this.metrics.clientRequests.inc({ token: this.labelOf(tokenName ?? noToken) }, count);
+    const label = this.labelOf(tokenName ?? noToken);
+    this.requests.set(label, (this.requests.get(label) ?? 0) + count);
   }
 
-  countRefusal(tokenName: string | null, limit: LimitName, count: number): void {
+  countRefusal(tokenName: string | null, limit: (typeof refusalCauses)[number], count: number): void {
     this.metrics.clientRefusals.inc({ token: this.labelOf(tokenName ?? noToken), limit }, count);
   }
 
   private labelOf(token: string): string {
-    if (this.labels.has(token)) {
+    if (this.requests.has(token)) {
       return token;
     }
     if (!this.alwaysLabeled.has(token)) {
@@ -40,9 +50,9 @@ export class ClientCounters {
       }
       this.namesLeft -= 1;
     }
-    this.labels.add(token);
+    this.requests.set(token, 0);
     // Prometheus sees no increase in the first sample of a series.
-    for (const limit of limitNames) {
+    for (const limit of refusalCauses) {
       this.metrics.clientRefusals.inc({ token, limit }, 0);
     }
     return token;

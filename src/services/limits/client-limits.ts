@@ -57,6 +57,11 @@ export class ClientLimits {
     this.counters.countRequest(this.tokenNameOf(caller), count);
   }
 
+  /** Counts a write that the limit of a prefix has refused. */
+  countFullPrefix(caller: Caller): void {
+    this.counters.countRefusal(this.tokenNameOf(caller), 'prefix', 1);
+  }
+
   /**
    * Charges the operations of a request that has been admitted as one. Skipped operations do not count, and a write or
    * batch that only gets the log time remains one request.
@@ -67,10 +72,13 @@ export class ClientLimits {
    * @throws Problem TOO_MANY_REQUESTS.
    */
   chargeOperations(caller: Caller, count: number, mayBorrow: boolean): void {
-    if (!this.isOn || count <= 1) {
+    if (count <= 1) {
       return;
     }
     this.countRequest(caller, count - 1);
+    if (!this.isOn) {
+      return;
+    }
     const allowance = this.allowanceOf(caller);
     const { requests } = allowance.limits;
     if (requests > 0 && mayBorrow) {

@@ -112,6 +112,7 @@ export class LockWaits implements PeriodicTask, OnModuleDestroy {
           lockLost: pass,
           lockTableFull: pass,
           quotaExceeded: pass,
+          prefixFull: pass,
           leaseNotFound: pass,
           renewed: pass,
           noted: pass,

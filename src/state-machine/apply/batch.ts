@@ -1,9 +1,9 @@
 import { ByteWriter } from '../../shared/lib/bytes.js';
 import { batchResultBytesMax, writeBatchResult } from '../commands/batch-results.js';
 import type { BatchResult } from '../commands/batch-results.js';
-import type { BatchWrite } from '../commands/commands.js';
+import type { BatchWrite, IncrementCommand, PutCommand } from '../commands/commands.js';
 import { requiredPermissions } from '../commands/required-permissions.js';
-import type { Result } from '../commands/result-handlers.js';
+import type { GrowthResultOf, Result } from '../commands/result-handlers.js';
 import type { Mutation } from '../keyspace/index.js';
 import type { State } from '../state.js';
 
@@ -52,10 +52,14 @@ function refusalOf(
 function execute({ kv }: State, mutation: Mutation, { command }: BatchWrite): BatchResult {
   switch (command.kind) {
     case 'put':
-      return kv.put(mutation, command);
+      return shortened(kv.put(mutation, command));
     case 'increment':
-      return kv.increment(mutation, command);
+      return shortened(kv.increment(mutation, command));
     case 'delete':
       return kv.delete(mutation, command);
   }
+}
+
+function shortened(result: GrowthResultOf<PutCommand | IncrementCommand>): BatchResult {
+  return result.kind === 'prefixFull' ? { ...result, prefixLength: result.prefix.length } : result;
 }

@@ -118,6 +118,7 @@ function resultBytesMax(command: Command): number {
     case 'lease':
     case 'lock':
     case 'quota':
+    case 'limit':
     case 'rights':
     case 'schema':
       return 0;
@@ -146,6 +147,7 @@ function priorityOf(command: Command): Priority {
     case 'deletePrefix':
     case 'erase':
     case 'schema':
+    case 'limit':
       return 'overdraft';
     case 'batch':
       return hasPut(command) ? 'ordinary' : 'overdraft';

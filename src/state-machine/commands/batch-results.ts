@@ -1,7 +1,7 @@
 import { ByteReader, MalformedBytesError } from '../../shared/lib/bytes.js';
 import type { ByteWriter } from '../../shared/lib/bytes.js';
 import type { IncrementCommand, PutCommand } from './commands.js';
-import type { GrowthResultOf, Result } from './result-handlers.js';
+import type { Result, ResultOf } from './result-handlers.js';
 
 /*
  * The results of a batch as they are remembered. For each write: its position u8, the kind of its result u8, then by kind
@@ -10,16 +10,21 @@ import type { GrowthResultOf, Result } from './result-handlers.js';
  *   deleted           revision u53, the number of deleted keys u8
  *   conditionFailed   revision u53, modRevision u53 or 0
  *   quotaExceeded     usedBytes u53, limitBytes u53
+ *   prefixFull        the length of the prefix in UTF-16 units u32, whether keys and not bytes are exceeded u8, max u53
  *   forbidden         permission u8
  *   incremented       revision u53, value i53
  *   outOfRange        revision u53, value i53
  *   notAnInteger      revision u53
  */
 
-/** The result of one write. `permission` is the index of the missing one in `requiredPermissions` the write. */
+/**
+ * The result of one write. `permission` is the index of the missing one in `requiredPermissions` the write, and `prefixLength` says
+ * which prefix of its key is full.
+ */
 export type BatchResult =
-  | GrowthResultOf<PutCommand | IncrementCommand>
-  | Result<'deleted' | 'schemaViolation'>
+  | ResultOf<PutCommand | IncrementCommand>
+  | Result<'deleted' | 'schemaViolation' | 'quotaExceeded'>
+  | (Pick<Result<'prefixFull'>, 'kind' | 'of' | 'max'> & { readonly prefixLength: number })
   | { readonly kind: 'forbidden'; readonly permission: number };
 
 /** Most bytes of one result. It decides whether a batch is admitted, so changing it needs a new feature level. */
@@ -39,6 +44,7 @@ const kinds = [
   'incremented',
   'outOfRange',
   'notAnInteger',
+  'prefixFull',
 ] as const;
 
 export function writeBatchResult(writer: ByteWriter, position: number, result: BatchResult): void {
@@ -52,6 +58,11 @@ export function writeBatchResult(writer: ByteWriter, position: number, result: B
     writer.u53(result.modRevision ?? 0);
   } else if (result.kind === 'quotaExceeded') {
     writer.u53(result.usedBytes).u53(result.limitBytes);
+  } else if (result.kind === 'prefixFull') {
+    writer
+      .u32(result.prefixLength)
+      .u8(Number(result.of === 'keys'))
+      .u53(result.max);
   } else if (result.kind === 'forbidden') {
     writer.u8(result.permission);
   } else if ('value' in result) {
@@ -86,6 +97,8 @@ function readResult(reader: ByteReader): BatchResult {
       return { kind, revision: reader.u53(), operation: 0 };
     case 'quotaExceeded':
       return { kind, usedBytes: reader.u53(), limitBytes: reader.u53() };
+    case 'prefixFull':
+      return { kind, prefixLength: reader.u32(), of: reader.flag() ? 'keys' : 'bytes', max: reader.u53() };
     case 'forbidden':
       return { kind, permission: reader.u8() };
     case 'lockLost':

@@ -2,10 +2,11 @@ import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../shared/lib/bytes.js';
 import { restoreIdLengthMax } from './commands.js';
 import type { RestoreCommand } from './commands.js';
+import { readLimits, writeLimits } from './limit-codec.js';
 import { readSchemas, writeSchemas } from './schema-codec.js';
 import { isVisibleAscii } from './visible-ascii.js';
 
-const stepBytes = { begin: 1, chunk: 2, commit: 3, abort: 4, commitWithSchemas: 5 } as const;
+const stepBytes = { begin: 1, chunk: 2, commit: 3, abort: 4, commitWithSchemas: 5, commitWithLimits: 6 } as const;
 
 /**
  * Encodes a step of a restore: step u8, id text, then
@@ -14,11 +15,13 @@ const stepBytes = { begin: 1, chunk: 2, commit: 3, abort: 4, commitWithSchemas: 
  * - chunk: number u53, then the records as a block;
  * - commit: chunkCount u53, keyCount u53;
  * - commitWithSchemas: the same, then schemas of schema-codec.ts;
+ * - commitWithLimits: the same as with schemas, then limits of limit-codec.ts;
  * - abort: nothing.
  */
 export function writeRestoreCommand(writer: ByteWriter, command: RestoreCommand): void {
-  const schemas = command.step === 'commit' ? command.schemas : undefined;
-  writer.u8(stepBytes[schemas === undefined ? command.step : 'commitWithSchemas']).text(command.id);
+  const { schemas, limits } = command.step === 'commit' ? command : {};
+  const step = schemas === undefined ? command.step : limits === undefined ? 'commitWithSchemas' : 'commitWithLimits';
+  writer.u8(stepBytes[step]).text(command.id);
   switch (command.step) {
     case 'begin':
       writer.u53(command.backupRevision).u53(command.bump);
@@ -30,6 +33,9 @@ export function writeRestoreCommand(writer: ByteWriter, command: RestoreCommand)
       writer.u53(command.chunkCount).u53(command.keyCount);
       if (schemas !== undefined) {
         writeSchemas(writer, schemas);
+        if (limits !== undefined) {
+          writeLimits(writer, limits);
+        }
       }
       break;
     case 'abort':
@@ -57,12 +63,14 @@ export function readRestoreCommand(reader: ByteReader): RestoreCommand {
     case stepBytes.commit:
       return { ...base, step: 'commit', chunkCount: reader.u53(), keyCount: reader.u53() };
     case stepBytes.commitWithSchemas:
+    case stepBytes.commitWithLimits:
       return {
         ...base,
         step: 'commit',
         chunkCount: reader.u53(),
         keyCount: reader.u53(),
         schemas: readSchemas(reader),
+        ...(step === stepBytes.commitWithLimits && { limits: readLimits(reader) }),
       };
     case stepBytes.abort:
       return { ...base, step: 'abort' };

@@ -22,6 +22,7 @@ type UncheckedKind =
   | 'lease'
   | 'lock'
   | 'quota'
+  | 'limit'
   | 'rights'
   | 'schema';
 

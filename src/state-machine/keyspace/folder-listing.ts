@@ -121,7 +121,11 @@ function entryBytes(
   return textBytes(folder ?? key) + (folder !== null || keysOnly === true ? 0 : jsonLength(stored));
 }
 
-function folderOf(key: string, { prefix, delimiter }: Pick<FolderRequest, 'prefix' | 'delimiter'>): string | null {
+/** Null for a key directly under the prefix. */
+export function folderOf(
+  key: string,
+  { prefix, delimiter }: Pick<FolderRequest, 'prefix' | 'delimiter'>,
+): string | null {
   const index = key.indexOf(delimiter, prefix.length);
   return index === -1 ? null : key.slice(0, index + delimiter.length);
 }

@@ -15,3 +15,4 @@ export { isForGood, RecordReader, shiftExpiries } from './records/key-record.js'
 export type { LockHolder } from './records/lock-holders.js';
 export type { FrozenKeys } from './records/versioned-map.js';
 export type { StagedKeys } from './staged-keys.js';
+export type { UsageRun, UsageScope } from './usage-page.js';

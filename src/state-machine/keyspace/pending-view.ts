@@ -110,6 +110,16 @@ export class PendingView extends KeyView<TimedValue> {
     return this.prefixes.reduce((sum, prefix) => sum + stored.prefixBytes(prefix), keyBytes);
   }
 
+  /** Reports each write. A deleted key costs 0. */
+  report(to: { setKey(key: string, cost: number): void; deletePrefix(prefix: string): void }): void {
+    this.keys.forEach((put, key) => {
+      to.setKey(key, put === null ? 0 : writtenCost(put));
+    });
+    this.prefixes.forEach((prefix) => {
+      to.deletePrefix(prefix);
+    });
+  }
+
   /** Lets the writes take effect. */
   commit(): void {
     const { mutation } = this;

@@ -11,6 +11,7 @@ import { keyCost, writesExtra, writtenCost } from '../keyspace/index.js';
 import type { Keyspace, Mutation, Prefetched } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { Locks } from '../locks/locks.js';
+import type { PrefixLimits } from '../quota/prefix-limits.js';
 import type { Quota } from '../quota/quota.js';
 import type { LogContext } from '../tables/log-context.js';
 import { decide, isMet, takenOperations } from './conditions.js';
@@ -21,6 +22,7 @@ import { runOperations } from './run-operations.js';
 interface Dependencies {
   readonly keyspace: Keyspace;
   readonly quota: Quota;
+  readonly limits: PrefixLimits;
   readonly leases: Leases;
   readonly auth: Auth;
   readonly locks: Locks;
@@ -30,6 +32,7 @@ interface Dependencies {
 export class Kv {
   private readonly keyspace: Keyspace;
   private readonly quota: Quota;
+  private readonly limits: PrefixLimits;
   private readonly leases: Leases;
   private readonly auth: Auth;
   private readonly locks: Locks;
@@ -41,6 +44,7 @@ export class Kv {
     ({
       keyspace: this.keyspace,
       quota: this.quota,
+      limits: this.limits,
       leases: this.leases,
       auth: this.auth,
       locks: this.locks,
@@ -51,10 +55,12 @@ export class Kv {
   put(mutation: Mutation, given: PutCommand): GrowthResultOf<PutCommand> {
     const command = this.resolve(given);
     const replacedBytes = (): number => mutation.prefetched.replacedBytes ?? this.replacedBytes(command.entries);
+    const bytes = writtenBytes(command);
     const refusal =
       this.conditionRefusal(command) ??
       this.putLeaseRefusal(command) ??
-      this.quota.growthRefusal(writtenBytes(command), replacedBytes);
+      this.putLimitRefusal(command, bytes, mutation.prefetched) ??
+      this.quota.growthRefusal(bytes, replacedBytes);
     if (refusal !== null) {
       return refusal;
     }
@@ -69,9 +75,11 @@ export class Kv {
     if ('kind' in write) {
       return write;
     }
+    const bytes = writtenCost(write);
     const refusal =
       this.putLeaseRefusal({ entries: [write], lifetime: write.lifetime }) ??
-      this.quota.growthRefusal(writtenCost(write), () => keyspace.costOf(write.key));
+      this.limits.growth({ keys: 1, bytes })?.setKey(write.key, bytes).refusal() ??
+      this.quota.growthRefusal(bytes, () => keyspace.costOf(write.key));
     if (refusal !== null) {
       return refusal;
     }
@@ -101,9 +109,14 @@ export class Kv {
     if (results === null) {
       return { kind: 'transactionTooLarge' };
     }
-    const quotaRefusal = this.quota.growthRefusal(writes.addedBytes(), () => writes.freedBytes());
-    if (quotaRefusal !== null) {
-      return quotaRefusal;
+    const bytes = writes.addedBytes();
+    const growth = this.limits.growth({ keys: taken.length, bytes });
+    if (growth !== null) {
+      writes.report(growth);
+    }
+    const sizeRefusal = growth?.refusal() ?? this.quota.growthRefusal(bytes, () => writes.freedBytes());
+    if (sizeRefusal !== null) {
+      return sizeRefusal;
     }
     for (const { lease } of leasedPutsOf(taken)) {
       this.auth.noteAttached(mutation, lease);
@@ -142,6 +155,12 @@ export class Kv {
       bytes += this.keyspace.costOf(key);
     }
     return bytes;
+  }
+
+  private putLimitRefusal(put: PutCommand, bytes: number, { limitRefusal }: Prefetched): Result<'prefixFull'> | null {
+    return limitRefusal === undefined
+      ? (this.limits.growth({ keys: put.entries.length, bytes })?.put(put, put.entries).refusal() ?? null)
+      : limitRefusal;
   }
 
   private putLeaseRefusal({

@@ -1,6 +1,6 @@
 import { writePermissions } from '../auth/auth.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
-import type { Actor } from '../commands/commands.js';
+import type { Actor, QueueEntryId } from '../commands/commands.js';
 import { anonymousExpiryLevel, lockReleaseLevel } from '../commands/levels.js';
 import { leaseText } from '../commands/lifetimes.js';
 import type { Result } from '../commands/result-handlers.js';
@@ -45,7 +45,7 @@ export class Holders {
     if (ttlMs === 0 && !isAlive) {
       return false;
     }
-    const key = `${name}/${leaseText(lease)}`;
+    const key = holderKey(request);
     const formerKey = keyspace.holders.keyOf(name);
     const expiredLease = formerKey === undefined ? null : keyspace.leaseOf(formerKey);
     mutation.setDeletionReason('expired');
@@ -111,4 +111,8 @@ export class Holders {
       }
     }
   }
+}
+
+export function holderKey({ name, lease }: QueueEntryId): string {
+  return `${name}/${leaseText(lease)}`;
 }

@@ -5,16 +5,17 @@ import type { AccessRefusal, Auth } from '../auth/auth.js';
 import type { Fence, LockCommand, QueueEntryId } from '../commands/commands.js';
 import { strictRenewalLevel, lockReleaseLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
-import type { GrowthResultOf, ResultOf } from '../commands/result-handlers.js';
+import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handlers.js';
 import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
 import { keyCost } from '../keyspace/index.js';
 import type { Keyspace, LockHolder, Mutation } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
+import type { PrefixLimits } from '../quota/prefix-limits.js';
 import type { Quota } from '../quota/quota.js';
 import type { LogContext } from '../tables/log-context.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import type { Hash64 } from '../tables/state-checksum.js';
-import { Holders } from './holders.js';
+import { holderKey, Holders } from './holders.js';
 import { listLocks } from './lock-listing.js';
 import type { ListedLock } from './lock-listing.js';
 import { waiterKeptMs, WaitQueue } from './wait-queue.js';
@@ -31,6 +32,7 @@ interface Dependencies {
   readonly keyspace: Keyspace;
   readonly idempotency: IdempotencyTable;
   readonly quota: Quota;
+  readonly limits: PrefixLimits;
   readonly leases: Leases;
   readonly auth: Auth;
 }
@@ -98,7 +100,11 @@ export class Locks {
   apply(mutation: Mutation, command: LockCommand): GrowthResultOf<LockCommand> | AccessRefusal {
     switch (command.step) {
       case 'acquire':
-        return this.features.quota.coordinationRefusal(this.growthOf(command)) ?? this.acquire(mutation, command);
+        return (
+          this.limitRefusal(command) ??
+          this.features.quota.coordinationRefusal(this.growthOf(command)) ??
+          this.acquire(mutation, command)
+        );
       case 'renew':
         return this.renew(mutation, command.places);
       case 'leave':
@@ -136,6 +142,16 @@ export class Locks {
   /** @throws MalformedBytesError. */
   load(page: ByteReader): void {
     this.queue.set(readWaiter(page, this.context.level));
+  }
+
+  /** Only a new request for a free lock adds a key. A waiter takes the place of the holder before it. */
+  private limitRefusal(command: Step<'acquire'>): Result<'prefixFull'> | null {
+    const key = holderKey(command);
+    const bytes = keyCost(textBytes(key), command.value.length, true);
+    const refusal =
+      this.features.limits.growth({ keys: 1, bytes })?.setKey(key, bytes).refusal({ isLock: true }) ?? null;
+    const isQueued = (): boolean => (this.queue.find(command)?.phase ?? 'granted') !== 'granted';
+    return refusal === null || isQueued() || this.holders.find(command.name) !== null ? null : refusal;
   }
 
   /** A request that has a waiter or the lock continues in a full store, and so does one that only finds the lock held. */

@@ -13,8 +13,13 @@ import { MemberCapacities } from './member-capacities.js';
 /** Remembered results that one `expire` removes, which takes a few milliseconds. */
 const expiredResultsMax = 2000;
 
-/** Leases and locks may exceed the quota by this part, at least by so many bytes: elections continue in a full store. */
-const coordinationHeadroom = { part: 1 / 64, bytesMin: 16 * 1024 } as const;
+/** Leases and locks may exceed a limit by this part, at least by so many bytes or keys: elections continue in a full store. */
+const coordinationHeadroom = { part: 1 / 64, bytes: 16 * 1024, keys: 16 } as const;
+
+/** How far leases and locks may fill the quota, or the limit of a prefix. */
+export function withHeadroom(max: number, of: 'bytes' | 'keys'): number {
+  return max + Math.max(coordinationHeadroom[of], max * coordinationHeadroom.part);
+}
 
 /** The limits that usage is measured against. */
 export type QuotaLimits = Pick<MemberCapacity, 'storeBytes' | 'idempotencyBytes'>;
@@ -87,8 +92,7 @@ export class Quota {
     if (refusal === null) {
       return null;
     }
-    const headroom = Math.max(coordinationHeadroom.bytesMin, refusal.limitBytes * coordinationHeadroom.part);
-    return this.dataBytes + addedBytes <= refusal.limitBytes + headroom ? null : refusal;
+    return this.dataBytes + addedBytes <= withHeadroom(refusal.limitBytes, 'bytes') ? null : refusal;
   }
 
   apply(command: QuotaCommand): ResultOf<QuotaCommand> {

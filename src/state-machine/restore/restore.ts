@@ -5,6 +5,7 @@ import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handle
 import type { RestoreRefusal } from '../commands/results.js';
 import type { Keyspace } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
+import type { PrefixLimits } from '../quota/prefix-limits.js';
 import type { Quota } from '../quota/quota.js';
 import type { Schemas } from '../schemas/schemas.js';
 import type { LogContext } from '../tables/log-context.js';
@@ -27,6 +28,7 @@ const stagingLimits = { refused: 1 + 1 / 64, discarded: 1 + 1 / 32 } as const;
 interface Dependencies {
   readonly keyspace: Keyspace;
   readonly quota: Quota;
+  readonly limits: PrefixLimits;
   readonly schemas: Schemas;
   readonly leases: Leases;
 }
@@ -162,7 +164,7 @@ export class Restore {
     return null;
   }
 
-  private commit({ id, chunkCount, keyCount, schemas }: Step<'commit'>): ResultOf<RestoreCommand> {
+  private commit({ id, chunkCount, keyCount, schemas, limits }: Step<'commit'>): ResultOf<RestoreCommand> {
     const { staging } = this;
     const { keyspace, leases } = this.features;
     if (staging?.position.id !== id) {
@@ -180,6 +182,7 @@ export class Restore {
     // Their keys are gone, which the next keepalive must report.
     leases.clear();
     this.features.schemas.replaceAll(schemas ?? this.features.schemas.table.all);
+    this.features.limits.replaceAll(limits ?? this.features.limits.all);
     return { kind: 'written', revision: targetRevision };
   }
 

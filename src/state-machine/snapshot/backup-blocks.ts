@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter, encodeText, MalformedBytesError, requireUtf8 } from '../../shared/lib/bytes.js';
+import type { PrefixLimit } from '../commands/limits.js';
 import { bytesLevel } from '../commands/levels.js';
 import { readSchemas, writeSchemas } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
@@ -14,7 +15,7 @@ const blockBytes = 64 * 1024;
 /** Longest block: one record of the longest kind after an almost full block. */
 export const backupBlockBytesMax = blockBytes + keyBytesMax + valueBytesMax + 64;
 
-/** All keys and schemas of a store at one revision. */
+/** All keys, schemas and limits of a store at one revision. */
 export interface BackupContents {
   readonly revision: number;
   /** Level of the store. From 1 on keys can have more than a JSON value. */
@@ -23,6 +24,7 @@ export interface BackupContents {
   /** The keys in byte order, as records of key-record.ts. Each block owns its memory. */
   readonly blocks: Iterable<Uint8Array>;
   readonly schemas: readonly Schema[];
+  readonly limits: readonly PrefixLimit[];
 }
 
 /** Writes all keys into blocks, and adds `epochMs` to their expiries. Each block is created when the caller takes it. */

@@ -30,7 +30,7 @@ test.each([
   ['a lock holder has no lease', 1, { ...permanent, isHolder: true }, '1'],
 ])('a backup with a correct digest is refused: %s', async (reason, revision, extra, value) => {
   const record = new ByteWriter().u32(keyHeadOf(1, extra)).u8(0x61).text(value).u53(1).u53(1).u53(1).take();
-  const payload = await backupFile({ revision, level: 1, keyCount: 1, schemas: [], blocks: [record] });
+  const payload = await backupFile({ revision, level: 1, keyCount: 1, schemas: [], limits: [], blocks: [record] });
   const response = await http.app.inject({ method: 'POST', url: '/restore', payload });
   expect(response.json()).toMatchObject({ code: 'INVALID_BACKUP', detail: expect.stringContaining(reason) });
   expect(http.store.revision()).toBe(0);

@@ -49,6 +49,11 @@ const putSchema: Step = (client) => client.putSchema({ key: 'typed' }, { type: '
 const deleteSchema: Step = (client) => client.deleteSchema({ key: 'typed' });
 const hasSchema: Step<boolean> = async (client) => (await client.listSchemas()).length > 0;
 
+const putLimit: Step = (client) => client.request('PUT', '/limit?prefix=limited/', { body: { maxKeys: 1 } });
+const deleteLimit: Step = (client) => client.request('DELETE', '/limit?prefix=limited/');
+const hasLimit: Step<boolean> = async (client) =>
+  (await client.request<{ limits: unknown[] }>('GET', '/limit')).limits.length > 0;
+
 const rules = (access: string) => [{ access, prefix: 'billing/' }];
 const token: Step<TokenInfo | undefined> = async (client) =>
   (await client.request<TokenList>('GET', '/token')).tokens.find(({ name }) => name === 'app');
@@ -109,6 +114,8 @@ export const protections: Readonly<Record<string, Scenario | string>> = {
   'DELETE /lock/{path}': leaseEnd(async (...given) => `/lock/l?fence=${(await acquire(...given)).fence}`),
   'PUT /schema': { reset: deleteSchema, send: putSchema, hasEffect: hasSchema },
   'DELETE /schema': { reset: putSchema, send: deleteSchema, hasEffect: not(hasSchema) },
+  'PUT /limit': { reset: deleteLimit, send: putLimit, hasEffect: hasLimit },
+  'DELETE /limit': { reset: putLimit, send: deleteLimit, hasEffect: not(hasLimit) },
   'POST /token': {
     reset: removeToken,
     send: createToken,

@@ -32,6 +32,7 @@ export function requestOf(method: string, path: string): { url: string; body?: u
     'POST /lock/{path}': { ttl: '30s' },
     'PUT /cluster/size': { members: 3, drainOnly: true },
     'PUT /schema': true,
+    'PUT /limit': { maxKeys: 10 },
     'PUT /rights': { required: true },
     'POST /token': { name: 'n', rules: [{ access: 'admin' }] },
     'PUT /token/{id}': { name: 'a', rules: [{ access: 'admin' }], ends: null, digest: 'a'.repeat(64) },
@@ -43,6 +44,8 @@ export function requestOf(method: string, path: string): { url: string; body?: u
     'DELETE /lock/{path}': '?fence=1',
     'PUT /schema': '?key=typed',
     'DELETE /schema': '?key=typed',
+    'PUT /limit': '?prefix=limited/',
+    'DELETE /limit': '?prefix=limited/',
     'GET /discovery/prometheus': '?service=other',
     'GET /watch': '?prefix=other&wait=1ms',
   };

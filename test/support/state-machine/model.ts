@@ -260,11 +260,13 @@ export class Model {
 
 type Modelled = Exclude<
   CommandEnvelope['command'],
-  { kind: 'increment' | 'erase' | 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }
+  { kind: 'increment' | 'erase' | 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' | 'limit' }
 >;
 
 function isModelled(command: CommandEnvelope['command']): command is Modelled {
-  return !['increment', 'erase', 'batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);
+  return !['increment', 'erase', 'batch', 'restore', 'lease', 'lock', 'rights', 'schema', 'limit'].includes(
+    command.kind,
+  );
 }
 
 /** A transaction whose conditions were decided. */

@@ -57,6 +57,11 @@ export const routes: Readonly<Record<`${Method} /${string}`, Route>> = {
   'GET /lease/{id}': { kind: 'healthCheck', proxyKind: 'keepAlive' },
   'GET /lock/{path}': { kind: 'read', proxyKind: 'keepAlive' },
 
+  'GET /usage': dataRead,
+  'GET /limit': dataRead,
+  'PUT /limit': dataWrite,
+  'DELETE /limit': dataWrite,
+
   'GET /schema': read,
   'PUT /schema': write,
   'DELETE /schema': write,

@@ -74,6 +74,7 @@ const resultSchema = z
     code: z.string().optional().meta({ description: 'Of an error, as in a `Problem`.' }),
     detail: z.string().optional(),
     ...problemSchema.pick({ rule: true, violation: true, holder: true, usedBytes: true, limitBytes: true }).shape,
+    ...problemSchema.pick({ prefix: true, maxBytes: true, maxKeys: true }).shape,
   })
   .meta({ id: 'BatchResult' });
 

@@ -1,10 +1,12 @@
 import { assert, at } from '../../../shared/lib/assert.js';
 import { floorIndex } from '../../../shared/lib/sorted-strings.js';
+import type { Usage } from '../../commands/limits.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
 import type { IndexedRecords } from './key-leaf.js';
 import { isBelowEnd, prefixRange } from './key-order.js';
 import type { FormRange } from './key-order.js';
 import type { RecordSummary, Slot } from './record-slab.js';
+import { RunningTotals } from './running-totals.js';
 import { compareUnits, SortedTree } from '../../tables/sorted-tree.js';
 
 /** Where a key is, or would be inserted. Valid until a key is added or removed. */
@@ -15,6 +17,11 @@ export interface KeyCursor {
   readonly leaf: KeyLeaf;
   readonly leafNumber: number;
   readonly position: number;
+}
+
+/** One key, or all keys of a leaf. */
+export interface KeyGroup extends Usage {
+  readonly lastForm: string;
 }
 
 /** Consecutive keys of one leaf. */
@@ -37,6 +44,7 @@ interface Expiry extends Pick<KeyCursor, 'form' | 'leaf' | 'position'> {
 export class KeyIndex {
   /** Of all keys. */
   readonly totals = new KeyTotals();
+  running = new RunningTotals();
   /** Only the single leaf of an empty index is empty. */
   private readonly leaves = [new KeyLeaf()];
   /** The lowest form that belongs in each leaf. */
@@ -81,6 +89,7 @@ export class KeyIndex {
     leaf.insert(position, form, slot);
     leaf.addRecord(position, record);
     this.addToTotals(record, 1);
+    this.running.add(form, 1, record.cost);
     if (leaf.length > this.leafLengthMax) {
       // Keys that arrive in order leave full leaves behind.
       const isLast = leafNumber === this.leaves.length - 1 && position === leaf.length - 1;
@@ -90,17 +99,21 @@ export class KeyIndex {
     }
   }
 
-  replace({ leaf, position }: KeyCursor, { before, after }: Record<'before' | 'after', RecordSummary>): void {
+  replace({ form, leaf, position }: KeyCursor, { before, after }: Record<'before' | 'after', RecordSummary>): void {
     leaf.removeRecord(position, before);
     leaf.addRecord(position, after);
     this.addToTotals(before, -1);
     this.addToTotals(after, 1);
+    if (after.cost !== before.cost) {
+      this.running.add(form, 0, after.cost - before.cost);
+    }
   }
 
-  remove({ leaf, leafNumber, position }: KeyCursor, record: RecordSummary): void {
+  remove({ form, leaf, leafNumber, position }: KeyCursor, record: RecordSummary): void {
     leaf.removeRecord(position, record);
     leaf.remove(position);
     this.addToTotals(record, -1);
+    this.running.add(form, -1, -record.cost);
     this.mergeIfSmall(leafNumber);
   }
 
@@ -110,9 +123,11 @@ export class KeyIndex {
     const spans = this.spansOf(prefixRange(prefix));
     const last = spans.length - 1;
     const removed = spans.map((span, number) => (number === 0 || number === last ? this.extract(span) : span.leaf));
+    const { count, cost } = this.totals;
     for (const { totals } of removed) {
       this.totals.addTotals(totals, -1);
     }
+    this.running.removePrefix(prefix, { keys: count - this.totals.count, bytes: cost - this.totals.cost });
     this.earliestMs = null;
     if (last > 0) {
       this.dropLeaves(leafNumber + 1, last - 1);
@@ -133,6 +148,24 @@ export class KeyIndex {
       totals.addTotals(span.until - span.from === span.leaf.length ? span.leaf.totals : this.measure(span), 1);
     }
     return totals;
+  }
+
+  /**
+   * The keys of a range in order. Valid until the next change.
+   *
+   * @param isUniform - Whether the keys between two forms need not be told apart. A leaf of such keys is not visited.
+   */
+  *groups(range: FormRange, isUniform: (first: string, last: string) => boolean): Generator<KeyGroup, void> {
+    for (const { leaf, from, until } of isBelowEnd(range.from, range) ? this.spansOf(range) : []) {
+      const lastForm = from === 0 && until === leaf.length && until > 0 ? this.formAt(leaf, until - 1) : null;
+      if (lastForm !== null && isUniform(this.formAt(leaf, 0), lastForm)) {
+        yield { lastForm, keys: leaf.totals.count, bytes: leaf.totals.cost };
+        continue;
+      }
+      for (const slot of leaf.slots.slice(from, until)) {
+        yield { lastForm: this.records.form(slot), keys: 1, bytes: this.records.summary(slot).cost };
+      }
+    }
   }
 
   /** Forms with their slots, in a range. Valid until a key is added or removed. */

@@ -1,9 +1,10 @@
 import { textBytes } from '../../../shared/lib/bytes.js';
+import type { Usage } from '../../commands/limits.js';
 import type { LeaseId } from '../../commands/lifetimes.js';
 import type { ChangeObserver } from './change-observer.js';
 import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
-import type { KeyCursor } from './key-index.js';
+import type { KeyCursor, KeyGroup } from './key-index.js';
 import type { KeyLeaf } from './key-leaf.js';
 import { prefixRange, toOrderedForm } from './key-order.js';
 import type { FormRange } from './key-order.js';
@@ -14,12 +15,16 @@ import { RecordCollector } from './record-collector.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
 import type { StoredValue } from '../../commands/results.js';
+import { RunningTotals } from './running-totals.js';
 import { SlotTable } from './slot-table.js';
 import { recordBytes } from './record-slab.js';
 import type { RecordHead, RecordSummary, Slot } from './record-slab.js';
 import { aligned } from './slab-addresses.js';
 import { hashReadRecord, hashRecord } from './record-hash.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
+
+/** Keys or whole leaves that one step of a count visits. */
+const groupsPerStep = 256;
 
 /** The keys of a map at one moment. */
 export interface FrozenKeys {
@@ -94,6 +99,34 @@ export class VersionedMap {
   /** What the keys with a prefix count towards the quota. */
   prefixBytes(prefix: string): number {
     return this.index.totalsOf(toOrderedForm(prefix)).cost;
+  }
+
+  /** Undefined unless {@link trackPrefixes} has named it. */
+  runningTotal(prefix: string): Usage | undefined {
+    return this.index.running.get(toOrderedForm(prefix));
+  }
+
+  /** The steps after which exactly these prefixes have a running total. They count only new ones. No write may come between them. */
+  *trackPrefixes(prefixes: readonly string[]): Generator<void, void> {
+    const { index } = this;
+    const [forms, former] = [prefixes.map(toOrderedForm), index.running];
+    index.running = new RunningTotals(forms, former);
+    let visited = 0;
+    for (const total of forms.flatMap((form) => (former.get(form) ? [] : (index.running.get(form) ?? [])))) {
+      for (const { keys, bytes } of index.groups(prefixRange(total.prefix), () => true)) {
+        total.keys += keys;
+        total.bytes += bytes;
+        visited += 1;
+        if (visited % groupsPerStep === 0) {
+          yield;
+        }
+      }
+    }
+  }
+
+  /** See {@link KeyIndex.groups}. */
+  groupsIn(range: FormRange, isUniform: (first: string, last: string) => boolean): Iterable<KeyGroup> {
+    return this.index.groups(range, isUniform);
   }
 
   /** Memory of the slabs that hold the records, with the garbage in them, in bytes. */

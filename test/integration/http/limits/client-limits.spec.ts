@@ -73,10 +73,13 @@ afterEach(async () => {
 });
 
 describe('the rate limit', () => {
-  test('is off by default, and so are its metrics', async () => {
+  test('is off by default, but requests are counted', async () => {
     await start({});
     expect(await drain()).toBe(10);
-    expect(await series()).toEqual([]);
+    expect((await series()).filter((line) => !line.endsWith(' 0'))).toEqual([
+      'raftdb_client_requests_total{token="root"} 2',
+      'raftdb_client_requests_total{token="app"} 10',
+    ]);
   });
 
   test('refuses with Retry-After, changes nothing, and leaves other names alone', async () => {
@@ -256,7 +259,7 @@ test('metrics count by token name, escape it, and have a bounded number of serie
   }
   await drain();
   const lines = await series();
-  expect(lines).toHaveLength(4 * (labeledNamesMax + 3));
+  expect(lines).toHaveLength(5 * (labeledNamesMax + 3));
   expect(lines).toEqual(
     expect.arrayContaining([
       'raftdb_client_requests_total{token="a\\"}\\\\n"} 10',

@@ -139,6 +139,17 @@ test('schemas', async () => {
   await ok('DELETE /schema?key=typed');
 });
 
+test('usage and limits', async () => {
+  await ok('PUT /key/limited:a', 1);
+  await ok('PUT /limit?prefix=limited:', { maxKeys: 1 });
+  await expectStatus(400, 'PUT /limit?prefix=limited:', { body: {} });
+  await expectStatus(507, 'PUT /key/limited:b', { body: 1 });
+  await ok('POST /batch', { operations: [{ op: 'put', key: 'limited:b', value: 1 }] });
+  await ok('GET /usage');
+  await ok('GET /limit');
+  await ok('DELETE /limit?prefix=limited:');
+});
+
 test('discovery', async () => {
   await ok('POST /key', { 'web/a': 'https://host', 'web/b': 'host:80' });
   await read('/discovery/prometheus?service=web');

@@ -124,7 +124,7 @@ test('a token learns nothing of the schemas of other keys', async () => {
 
 test('a restore replaces the schemas, unless its backup is from before there were any', async () => {
   const backup = (await node.send('GET', '/backup', bearer(node.root))).rawPayload;
-  const empty = { revision: 1, level: schemaLevel, keyCount: 0, blocks: [], schemas: [] };
+  const empty = { revision: 1, level: schemaLevel, keyCount: 0, blocks: [], schemas: [], limits: [] };
   await detach();
   await send('PUT /schema?key=later', true);
   const damaged = await backupFile({ ...empty, schemas: [{ scope, isNested: false, text: '{' }] });

@@ -1,0 +1,80 @@
+import { Injectable } from '@nestjs/common';
+import { coveringPrefix, widestPrefixes } from '../../shared/lib/sorted-strings.js';
+import type { UsageReport } from '../../shared/protocol/usage.js';
+import { KeyValueStore } from '../../state-machine/index.js';
+import type { Rule, UsageScope } from '../../state-machine/index.js';
+import { Access, accessProblem } from '../auth/access.js';
+import type { RequestContext } from '../context/request-context.js';
+import { ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { FolderRanking } from './folder-ranking.js';
+
+const local: Freshness = { consistency: 'stale', minRevision: 0 };
+
+export interface UsageOptions {
+  readonly prefix: string;
+  /** Not empty. */
+  readonly delimiter: string;
+  /** Most folders to list. */
+  readonly limit: number;
+}
+
+/** Shows which folders fill the store. */
+@Injectable()
+export class UsageService {
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly barrier: ReadBarrier,
+    private readonly access: Access,
+  ) {}
+
+  /** Counts in pages, between which writes continue, so the sums need not be those of one revision. @throws Problem, ConsensusError. */
+  async report(context: RequestContext, options: UsageOptions, freshness: Freshness): Promise<UsageReport> {
+    const { prefix, delimiter, limit } = options;
+    await this.barrier.wait(context, freshness);
+    const parts = this.readableParts(context, prefix);
+    const ranking = new FolderRanking(limit);
+    for (const scope of parts ?? [{ prefix }]) {
+      let after: string | null = null;
+      const countPage = (): string | null => {
+        this.access.require(context, [{ access: 'read', ...scope }]);
+        const { runs, next } = this.store.read().keyspace.current.usage({ prefix, delimiter, scope, after });
+        ranking.add(runs);
+        return next;
+      };
+      do {
+        after = await this.barrier.scan(context, local, countPage);
+      } while (after !== null);
+    }
+    return { prefix, ...ranking.result(), partial: parts !== null };
+  }
+
+  /** Null if the caller may read the whole prefix. @throws Problem UNAUTHENTICATED; FORBIDDEN if it may read nothing of it. */
+  private readableParts(context: RequestContext, prefix: string): readonly UsageScope[] | null {
+    const refusal = this.access.refusal(context, [{ access: 'read', prefix }]);
+    if (refusal === null) {
+      return null;
+    }
+    const client = this.access.validClient(context);
+    const rules = client === null ? [] : (this.store.peek().auth.tokens.find(client.tokenId)?.rules ?? []);
+    const parts = scopesOf(rules).filter((scope) => nameOf(scope).startsWith(prefix));
+    if (parts.length === 0) {
+      throw accessProblem(refusal, context.client);
+    }
+    return parts;
+  }
+}
+
+/** What the rules allow to read, without overlaps. Sorted, so that the parts of a folder follow each other. */
+function scopesOf(rules: readonly Rule[]): UsageScope[] {
+  const prefixes = widestPrefixes(rules.flatMap((rule) => ('prefix' in rule ? rule.prefix : [])));
+  const keys = new Set(rules.flatMap((rule) => ('key' in rule ? rule.key : [])));
+  const ownKeys = [...keys].filter((key) => coveringPrefix(prefixes, key) === undefined);
+  return [...prefixes.map((prefix) => ({ prefix })), ...ownKeys.map((key) => ({ key }))].sort((left, right) =>
+    nameOf(left) < nameOf(right) ? -1 : 1,
+  );
+}
+
+function nameOf(scope: UsageScope): string {
+  return 'key' in scope ? scope.key : scope.prefix;
+}
