@@ -15,6 +15,7 @@ import { addRolloutCommand } from './commands/rollout.js';
 import { addSchemaCommands } from './commands/schema.js';
 import { addStatusCommands } from './commands/status.js';
 import { addTokenCommands } from './commands/token.js';
+import { addUsageCommands } from './commands/usage.js';
 import { addWatchCommands } from './commands/watch.js';
 import { addCompletion } from './completion.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
@@ -69,6 +70,7 @@ export function makeProgram(version: string): Command {
   addLeaderCommands(program);
   addRolloutCommand(program);
   addTokenCommands(program);
+  addUsageCommands(program);
   program.commandsGroup('Data:');
   addBackupCommands(program);
   addMoveCommands(program);
