@@ -102,6 +102,10 @@ secure: auto
 # A prefix that ends in a letter or digit needs a final `*`: `shop*` also covers `shop-admin/`, and `'*'` all keys.
 access: []
 
+# With `secure`, what a prefix may hold, as `- { prefix: shop/, maxBytes: 100Mi, maxKeys: 9000 }`. Prefixes are written as in
+# `access`. It needs feature level 10 (docs/operations/sharing.md).
+prefixLimits: []
+
 # With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/operations/jwts.md).
 issuers: {}
 

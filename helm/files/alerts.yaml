@@ -65,6 +65,13 @@
   annotations:
     summary: raftdb uses at least 80% of its quota
     description: At 100%, writes that add data are refused with 507. Delete keys or add memory (resources.limits.memory); see "A full store" in docs/guides/incidents.md.
+- alert: RaftdbPrefixNearlyFull
+  expr: max by (namespace, job, prefix, resource) (raftdb_prefix_used{SELECTOR} / raftdb_prefix_limit{SELECTOR}) >= 0.8
+  for: HOLD
+  labels: { severity: warning }
+  annotations:
+    summary: 'The raftdb prefix {{ $labels.prefix }} uses at least 80% of its limit of {{ $labels.resource }}'
+    description: At 100%, writes that add to it are refused with 507. Find the cause with raftctl du, and delete keys or raise the limit.
 - alert: RaftdbStorageFull
   expr: raftdb_storage_full{SELECTOR} > 0
   for: 1m
@@ -170,4 +177,4 @@
   labels: { severity: warning }
   annotations:
     summary: 'The raftdb client {{ $labels.token }} keeps exceeding its limit of {{ $labels.limit }}'
-    description: It gets status 429. Reduce its load, or raise its limit in clientLimits.overrides.
+    description: It gets status 429, or 507 for a full prefix. Reduce its load, or raise its limit in clientLimits.overrides or prefixLimits.

@@ -1,7 +1,7 @@
 {{/* The paths that applications need, as JSON: the keys alone, and with tokens every path that needs no admin. */}}
 {{- define "raftdb.safePaths" -}}
 {{- if include "raftdb.tokenSecret" . }}
-{{- list "/key" "/increment" "/txn" "/batch" "/lease" "/lock" "/watch" "/discovery" "/probe" "/token/self" | toJson }}
+{{- list "/key" "/increment" "/txn" "/batch" "/lease" "/lock" "/watch" "/usage" "/discovery" "/probe" "/token/self" | toJson }}
 {{- else }}
 {{- list "/key" | toJson }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{/* What `secure`, `issuers` and `access` add. */}}
+{{/* What `secure`, `issuers`, `access` and `prefixLimits` add. */}}
 
 {{/* Not empty if the chart's hook makes the certificate. */}}
 {{- define "raftdb.generatesTls" -}}
@@ -88,6 +88,15 @@
 {{- include "raftdb.jsonArgument" $sorted }}
 {{- end }}
 
+{{/* The limits that `prefixLimits` asks for, as an argument; empty if there are none. */}}
+{{- define "raftdb.prefixLimits" -}}
+{{- $limits := list }}
+{{- range .Values.prefixLimits }}
+{{- $limits = append $limits (set (deepCopy .) "prefix" (trimSuffix "*" .prefix)) }}
+{{- end }}
+{{- with $limits }}{{ include "raftdb.jsonArgument" . }}{{ end }}
+{{- end }}
+
 {{/*
 The annotation of an object that can be unhealthy while the nodes are fine. Argo CD applies it after the access job. In the job's
 own wave it would keep the sync from finishing, and so block the next one: only a last wave without hooks is not awaited.
@@ -128,17 +137,39 @@ own wave it would keep the sync from finishing, and so block the next one: only 
 {{- if has "" (concat (default list $entry.read) (default list $entry.write)) }}
 {{- fail (printf "access[%d] has an empty prefix: remove it, or write \"*\" for all keys" $index) }}
 {{- end }}
-{{- /* The rule of src/shared/rules/open-prefix.ts. A final * marks a prefix as literal. */}}
 {{- range concat (default list $entry.read) (default list $entry.write) }}
-{{- if and (contains "*" .) (not (hasSuffix "*" .)) }}
-{{- fail (printf "access[%d] has the prefix %q, whose * is not a wildcard: remove it, or write %q if the keys contain it" $index . (print . "*")) }}
-{{- end }}
-{{- if regexMatch `[\p{L}\p{N}\p{M}\p{So}]$` . }}
-{{- fail (printf "access[%d] has the prefix %q, which also covers names such as %q: write %q for the folder, or %q to keep all of them" $index . (print . "0") (print . "/") (print . "*")) }}
-{{- end }}
+{{- include "raftdb.checkPrefix" (list (printf "access[%d]" $index) .) }}
 {{- end }}
 {{- if not (or $entry.read $entry.write $entry.admin) }}
 {{- fail (printf "access[%d] allows nothing: give it read, write or admin, or remove it" $index) }}
+{{- end }}
+{{- end }}
+{{- if and (not .Values.secure) .Values.prefixLimits }}
+{{- fail "prefixLimits needs secure=true: without it, set limits with `raftctl limit set`" }}
+{{- end }}
+{{- $limited := list }}
+{{- range $index, $limit := .Values.prefixLimits }}
+{{- include "raftdb.checkPrefix" (list (printf "prefixLimits[%d]" $index) $limit.prefix) }}
+{{- $prefix := trimSuffix "*" $limit.prefix }}
+{{- if or (empty $prefix) (has $prefix $limited) }}
+{{- fail (printf "prefixLimits[%d] needs a prefix that is not empty, and that no other entry has" $index) }}
+{{- end }}
+{{- if not (or $limit.maxBytes $limit.maxKeys) }}
+{{- fail (printf "prefixLimits[%d] limits nothing: give it maxBytes or maxKeys, or remove it" $index) }}
+{{- end }}
+{{- $limited = append $limited $prefix }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the name of an entry, and a prefix. The rule of src/shared/rules/open-prefix.ts. A final * marks a prefix as literal. */}}
+{{- define "raftdb.checkPrefix" -}}
+{{- $entry := first . }}
+{{- with last . }}
+{{- if and (contains "*" .) (not (hasSuffix "*" .)) }}
+{{- fail (printf "%s has the prefix %q, whose * is not a wildcard: remove it, or write %q if the keys contain it" $entry . (print . "*")) }}
+{{- end }}
+{{- if regexMatch `[\p{L}\p{N}\p{M}\p{So}]$` . }}
+{{- fail (printf "%s has the prefix %q, which also covers names such as %q: write %q for the folder, or %q to keep all of them" $entry . (print . "0") (print . "/") (print . "*")) }}
 {{- end }}
 {{- end }}
 {{- end }}

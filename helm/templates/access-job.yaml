@@ -7,7 +7,7 @@
 {{- $_ := set $hook "argocd.argoproj.io/hook" "Sync" }}
 {{- $_ = set $hook "argocd.argoproj.io/hook-delete-policy" "BeforeHookCreation,HookSucceeded" }}
 {{- $_ = set $hook "argocd.argoproj.io/sync-wave" "1" }}
-# Creates, changes and revokes tokens until they match the value `access`.
+# Creates, changes and revokes tokens until they match the value `access`, and limits until they match `prefixLimits`.
 apiVersion: batch/v1
 kind: Job
 {{ include "raftdb.metadata" (dict "root" . "name" $name "annotations" $hook) }}
@@ -28,6 +28,9 @@ spec:
           args:
             - --timeout=4m
             - {{ printf "--tokens=%s" (include "raftdb.accessTokens" .) | quote }}
+            {{- with include "raftdb.prefixLimits" . }}
+            - {{ printf "--limits=%s" . | quote }}
+            {{- end }}
             {{- if and (eq .Values.tls.mode "require") (ne (include "raftdb.tokenMode" .) "accept") }}
             - --require
             {{- end }}

@@ -1,7 +1,7 @@
 {{- $annotations := dict }}
 {{- if .Values.secure }}
-{{- /* Argo CD compares no hooks, so without this it would not sync a change of `access`. */}}
-{{- $_ := set $annotations "checksum/access" (include "raftdb.accessTokens" . | sha256sum) }}
+{{- /* Argo CD compares no hooks, so without this it would not sync a change of `access` or `prefixLimits`. */}}
+{{- $_ := set $annotations "checksum/access" (print (include "raftdb.accessTokens" .) (include "raftdb.prefixLimits" .) | sha256sum) }}
 {{- end }}
 # The nodes reread the member count and a recovery ticket while they run. The guard reads release.json.
 apiVersion: v1

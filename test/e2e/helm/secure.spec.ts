@@ -72,6 +72,23 @@ describeWithHelm('with secure', () => {
     expect(after?.data).toEqual(before?.data);
   });
 
+  it('passes the limits of prefixes to the job and to Argo CD, and restarts no node for them', () => {
+    const prefixLimits = [
+      { prefix: '$(A)/', maxBytes: '1.5Gi' },
+      { prefix: 'shop*', maxBytes: 10_000_000, maxKeys: 2_000_000 },
+    ];
+    const values = { ...secure, file: { prefixLimits } };
+    expect(JSON.parse(flagOf('raftdb-access', '--limits', values) ?? '')).toEqual([
+      { prefix: '$$(A)/', maxBytes: '1.5Gi' },
+      { prefix: 'shop', maxBytes: 10_000_000, maxKeys: 2_000_000 },
+    ]);
+    // The raftctl of 0.8.0 would refuse the flag.
+    expect(flagOf('raftdb-access', '--limits')).toBeUndefined();
+    const [before, after] = [render(secure), render(values)];
+    expect(one(after, 'ConfigMap', 'raftdb-members')).not.toEqual(one(before, 'ConfigMap', 'raftdb-members'));
+    expect(one(after, 'StatefulSet')).toEqual(one(before, 'StatefulSet'));
+  });
+
   it.each([
     [{}, 'raftdb-tls', 'raftdb-tls'],
     [{ 'tls.secretName': 'nodes' }, 'nodes', 'nodes'],
@@ -96,6 +113,15 @@ describeWithHelm('with secure', () => {
     [{ 'access[0].serviceAccount': 'a', 'access[0].read[0]': 'магазин' }, 'also covers'],
     [{ 'access[0].serviceAccount': 'a', 'access[0].read[0]': 'cafe\u0301' }, 'also covers'],
     [{ 'access[0].serviceAccount': 'a', 'access[0].read[0]': 'tenants/*/config/' }, 'not a wildcard'],
+    [{ secure: false, 'prefixLimits[0].prefix': 'a/', 'prefixLimits[0].maxKeys': 1 }, 'needs secure=true'],
+    [{ 'prefixLimits[0].prefix': 'a/' }, 'limits nothing'],
+    [{ 'prefixLimits[0].prefix': 'tenants/1', 'prefixLimits[0].maxKeys': 1 }, 'also covers'],
+    [{ 'prefixLimits[0].prefix': '*', 'prefixLimits[0].maxKeys': 1 }, 'not empty'],
+    [{ 'prefixLimits[0].prefix': 'a/', 'prefixLimits[0].maxBytes': '10 apples' }, 'maxBytes'],
+    [
+      { 'prefixLimits[0].prefix': 'a/', 'prefixLimits[0].maxKeys': 1, 'prefixLimits[1].prefix': 'a/*' },
+      'no other entry',
+    ],
     [{ 'issuers.sso.url': 'sso.example.com', 'issuers.sso.clientId': 'a' }, 'https://'],
     [{ 'access[0].admin': true }, 'either a serviceAccount'],
     [{ 'access[0].issuer': 'sso', 'access[0].group': 'a' }, 'not in issuers'],

@@ -150,6 +150,7 @@ describeWithPrometheus('Prometheus, scraping three nodes with TLS and a token,',
   it('has series for every selector of every alert', async () => {
     const selectors = chartRules().flatMap(({ expr }) => expr.match(/\b(?!kube_)\w+\{.*?\}/g) ?? []);
     expect(selectors.length).toBeGreaterThan(20);
+    await send('PUT /limit?prefix=limited/', { maxKeys: 10 });
     for (const selector of selectors) {
       await prometheus.until(selector);
     }

@@ -53,6 +53,11 @@ const cases: [alert: string, firing: Series, quiet: Series][] = [
     { raftdb_store_used_bytes: 8, raftdb_store_limit_bytes: 10 },
     { raftdb_store_used_bytes: 8, raftdb_store_limit_bytes: 0 },
   ],
+  [
+    'PrefixNearlyFull',
+    { 'raftdb_prefix_used prefix="a/",resource="keys"': 8, 'raftdb_prefix_limit prefix="a/",resource="keys"': 10 },
+    { 'raftdb_prefix_used prefix="a/",resource="bytes"': 8, 'raftdb_prefix_limit prefix="a/",resource="keys"': 10 },
+  ],
   ['StorageFull', ...oneValue('raftdb_storage_full', 1, 0)],
   ['StorageFillsUp', ...oneValue('raftdb_storage_free_bytes', '1000-1x90', '2000-1x90')],
   ['StorageStalled', ...oneValue('raftdb_storage_stalled', 1, 0)],
