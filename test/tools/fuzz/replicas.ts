@@ -3,6 +3,7 @@ import { KeyValueStore } from '../../../src/state-machine/index.js';
 import type { CommandResult } from '../../../src/state-machine/index.js';
 import type { VersionedMap } from '../../../src/state-machine/keyspace/records/versioned-map.js';
 import { recordsOf } from '../../support/state-machine/records-of.js';
+import { wrongTotals } from '../../support/state-machine/recount.js';
 import { withLittleStack } from './little-stack.js';
 
 /** Repeats each command of a store on a replica with little stack and on one that loads snapshots. */
@@ -33,6 +34,7 @@ export class Replicas {
         deepStrictEqual(reloaded.apply(entry), result);
         strictEqual(this.cramped.checksum(), primary.checksum(), 'the checksum differs with little stack');
         strictEqual(reloaded.checksum(), primary.checksum(), 'the checksum differs after a snapshot');
+        deepStrictEqual([primary, reloaded].flatMap(wrongTotals), []);
         return result;
       } catch (error) {
         this.failures.push(error);

@@ -62,7 +62,7 @@ const headerNames = [
 const withoutInput = [
   ...['cluster', 'cluster/founding', 'cluster/recovery', 'cluster/warnings'],
   ...['backup', 'status', 'livez', 'readyz', 'probe', 'metrics'],
-  ...['token', 'token/self', 'rights', 'rights/visitors', 'schema'],
+  ...['token', 'token/self', 'rights', 'rights/visitors', 'schema', 'limit'],
 ]
   .map((path) => `GET /${path}`)
   .concat('POST /session', 'DELETE /session', 'POST /cluster/level');
@@ -101,6 +101,9 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [2, 'GET /discovery/prometheus', (inputs) => ({ query: { service: inputs.prefix() } })],
   [3, 'PUT /schema', putSchema],
   [3, 'DELETE /schema', (inputs) => ({ query: schemaScope(inputs) })],
+  [3, 'GET /usage', usage],
+  [5, 'PUT /limit', putLimit],
+  [3, 'DELETE /limit', (inputs) => ({ query: { prefix: inputs.prefix() } })],
   [3, 'POST /restore', restore],
   [8, 'POST /token', createToken],
   [
@@ -261,6 +264,18 @@ function putSchema(inputs: Inputs): Parts {
 
 function schemaScope(inputs: Inputs): Query {
   return inputs.random.chance(0.5) ? { key: inputs.key() } : { prefix: inputs.prefix() };
+}
+
+function usage(inputs: Inputs): Parts {
+  const delimiter = inputs.maybe(0.3, { delimiter: inputs.oneOf(['', '//', '\u{10ffff}']) });
+  return { query: { ...readQuery(inputs), prefix: inputs.prefix(), limit: inputs.size(LIST_LIMIT_MAX), ...delimiter } };
+}
+
+/** Most limits leave room, so that their totals keep changing. */
+function putLimit(inputs: Inputs): Parts {
+  const bound = (small: number): number | null =>
+    inputs.oneOf([null, inputs.size(small), 2 ** 40, inputs.size(2 ** 53 - 1)]);
+  return { query: { prefix: inputs.prefix() }, body: JSON.stringify({ maxBytes: bound(100_000), maxKeys: bound(3) }) };
 }
 
 async function restore({ random }: Inputs, store: KeyValueStore): Promise<Parts> {

@@ -39,6 +39,7 @@ export type Check =
   | 'update'
   | 'counter'
   | 'erasure'
+  | 'totals'
   | 'retention'
   | 'renewal'
   | 'registration'

@@ -46,6 +46,8 @@ const situations = [
   'writeUnclearWithEffect',
   'writeAppliedAfterTimeout',
   'writeRefusedAtFullStore',
+  'writeRefusedAtFullPrefix',
+  'totalRecounted',
   'writeForbidden',
   'batchOfReads',
   'batchOfWrites',

@@ -138,6 +138,9 @@ export class World {
     this.permissions.onCommit();
     this.lockAudit.onCommit(entry);
     requireErasedState(this, commit);
+    if (commit.result?.kind === 'prefixFull') {
+      this.report.count('writeRefusedAtFullPrefix');
+    }
     probeDeposedLeaders(this);
     if (epoch.members !== members) {
       this.membership.onChange(members, entry);

@@ -208,6 +208,7 @@ export class ReferenceState {
       case 'lock':
       case 'quota':
       case 'schema':
+      case 'limit':
       case 'rights':
         return [];
     }

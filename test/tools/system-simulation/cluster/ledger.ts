@@ -1,7 +1,9 @@
 import type { Applier } from '../../../../src/consensus/contract/applier.js';
 import { isLaterEpoch } from '../../../../src/shared/rules/cluster-epoch.js';
 import type { Entry } from '../../../../src/raft/index.js';
+import type { KeyValueStore } from '../../../../src/state-machine/index.js';
 import { requireNothingErased } from '../checks/erasure-check.js';
+import { requireTotals } from '../checks/total-check.js';
 import type { ServerModule } from '../product/load.js';
 import type { World } from '../world.js';
 import { Epoch } from './epoch.js';
@@ -25,7 +27,8 @@ export class Ledger {
   }
 
   /** The running node has applied these entries, or a snapshot if there are none. */
-  onApplied({ lastApplied, digest }: Applier, entries: readonly Entry[]): void {
+  onApplied(applier: Applier, entries: readonly Entry[]): void {
+    const { lastApplied, digest } = applier;
     const { deployment, kernel, report } = this.world;
     const machine = deployment.machines.find(({ process }) => process === kernel.current);
     if (machine === undefined || machine.startsAlone) {
@@ -43,6 +46,7 @@ export class Ledger {
     }
     this.countCoverage(machine, epoch, entries);
     requireNothingErased(this.world, machine);
+    requireTotals(this.world, machine.id, Reflect.get(applier, 'stateMachine') as KeyValueStore);
     if (digest.checksum !== epoch.commits[lastApplied - 1]?.checksum) {
       report.violate('replicas', `the state of ${machine.id} differs after entry ${lastApplied}`);
     }

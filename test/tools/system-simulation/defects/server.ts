@@ -249,4 +249,18 @@ export const serverDefects: readonly Defect[] = [
     workload: 'erasures',
     faults: ['erase', 'stallNode'],
   },
+  {
+    name: 'total-after-restore',
+    bug: 'a restore leaves the prefixes with a limit uncounted',
+    edits: [
+      {
+        file: 'src/state-machine/keyspace/records/versioned-map.ts',
+        before: 'total.keys += keys;',
+        after: '',
+      },
+    ],
+    check: 'totals',
+    workload: 'mixed',
+    faults: ['restore', 'fillStore'],
+  },
 ];

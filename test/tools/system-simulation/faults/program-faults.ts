@@ -94,7 +94,9 @@ export class ProgramFaults {
         program.exit(dice.pick(['close', 'close', 'abort'] as const));
         this.start(tokenName);
       },
-      fillStore: administrator.fillStore.bind(administrator, shortMs),
+      fillStore: () => {
+        administrator[dice.chance(0.7) ? 'fillStore' : 'fillPrefix'](shortMs);
+      },
       narrowToken: async () => {
         const hasLost = await this.maybeLoseResponses(program, dice);
         administrator.narrowToken(tokenName, shortMs, hasLost ? readOnlyRules : undefined);

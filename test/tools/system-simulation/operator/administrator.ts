@@ -24,6 +24,10 @@ const narrowRules: readonly (readonly TokenRule[])[] = [
   [{ prefix: 'other/', access: 'write' }],
 ];
 
+/** They always have a limit, so that their totals are checked in every run. The first covers the second. */
+const limitedPrefixes = ['data/', 'data/1', 'locks/'];
+const roomyKeysMax = 1_000_000;
+
 /** What the operator does to keys, locks and tokens. */
 export class Administrator {
   readonly agenda: Agenda;
@@ -41,7 +45,7 @@ export class Administrator {
   /** Gives a new epoch room and the programs' tokens. Call it within an action of the agenda. */
   async provision(): Promise<void> {
     const { operator, tokens, permissions } = this.world;
-    await this.deleteBallast();
+    await this.makeRoom();
     for (const name of tokenNames) {
       if (this.hasToken(tokens.idOf(name))) {
         await this.allow(name, fullRules);
@@ -66,7 +70,18 @@ export class Administrator {
         await operator.attempt((client) => client.request('POST', '/lease', { body: { ttl: `${ms}ms` } }));
       }
     };
-    this.agenda.addTemporary('fillStore', ms, fill, () => this.deleteBallast());
+    this.agenda.addTemporary('fillStore', ms, fill, () => this.makeRoom());
+  }
+
+  /** Limits a prefix to less than it has, for `ms`. */
+  fillPrefix(ms: number): void {
+    const [prefix, body] = [this.dice.pick(limitedPrefixes), this.dice.pick([{ maxKeys: 1 }, { maxBytes: 1 }])];
+    this.agenda.addTemporary(
+      'fillPrefix',
+      ms,
+      () => this.limit(prefix, body),
+      () => this.makeRoom(),
+    );
   }
 
   narrowToken(name: string, ms: number, rules = this.dice.pick(narrowRules)): void {
@@ -131,7 +146,7 @@ export class Administrator {
 
   saveBackup(): void {
     void this.agenda.add('backup', async () => {
-      await this.deleteBallast();
+      await this.makeRoom();
       this.backup = await this.world.operator.attempt(async (client) => buffer((await client.backup()).bytes));
     });
   }
@@ -165,8 +180,17 @@ export class Administrator {
     return this.world.epoch.store.peek().auth.tokens.find(id) !== undefined;
   }
 
-  private async deleteBallast(): Promise<void> {
+  private limit(prefix: string, body: object): Promise<unknown> {
+    return this.world.operator.insist((client) => client.request('PUT', `/limit?prefix=${prefix}`, { body }));
+  }
+
+  private async makeRoom(): Promise<void> {
     const { epoch, operator } = this.world;
+    for (const prefix of limitedPrefixes) {
+      if (epoch.store.peek().limits.all.find((limit) => limit.prefix === prefix)?.maxKeys !== roomyKeysMax) {
+        await this.limit(prefix, { maxKeys: roomyKeysMax });
+      }
+    }
     // One at a time, because the checks learn of changes from the history.
     for (const key of epoch.itemsAt('ballast/').keys()) {
       await operator.insist((client) => client.delete(key));
