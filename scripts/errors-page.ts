@@ -29,7 +29,7 @@ const notes: Readonly<Partial<Record<ProblemCode, string>>> = {
   UPGRADE_PENDING: 'The [feature level](../operations/upgrades.md#feature-levels) is too low.',
   OUTCOME_UNKNOWN: 'The write may have been applied, or may be later.',
   TIMEOUT: 'A read or a cluster operation has timed out.',
-  STORAGE_FULL: 'The [quota or the disk](../guides/incidents.md#a-full-store) is full. Nothing has changed.',
+  STORAGE_FULL: 'The [quota, the disk or a prefix](../guides/incidents.md#a-full-store) is full. Nothing has changed.',
 };
 
 /** The text of docs/reference/errors.md, made from the error codes of the API. */
