@@ -33,7 +33,7 @@ export interface LaggingState extends Readonly<
 export interface SettledState extends LaggingState {
   readonly keyspace: LaggingState['keyspace'] & Pick<Keyspace, KeyQuery | LeasedKeyQuery>;
   readonly auth: LaggingState['auth'] & Pick<Auth, 'renewalPermissions'>;
-  readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list'>;
+  readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list' | 'describe' | 'firstWaiters'>;
 }
 
 type KeyQuery = 'horizonAfter' | 'get' | 'lifetimeOf' | 'current' | 'historyReader';

@@ -29,6 +29,13 @@ export class LockLimits {
     return this.limits.isOn ? this.runLimited(context, request, acquire) : acquire(request);
   }
 
+  /** Charges a read that keeps no lock alive, on a route that is otherwise exempt. @throws Problem TOO_MANY_REQUESTS. */
+  chargeRead(context: RequestContext): void {
+    if (this.limits.isOn && !this.limits.allowanceOf(context).takeRequest()) {
+      throw this.limits.refuse(context, 'requests');
+    }
+  }
+
   private async runLimited(context: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
     if (this.store.isBusy) {
       await this.barrier.settle();

@@ -1,22 +1,28 @@
 import { Injectable } from '@nestjs/common';
-import type { LockPage, LockStatus } from '../../shared/protocol/answers.js';
-import { KeyValueStore, leaseText } from '../../state-machine/index.js';
+import type { LockPage, LockStatus, LockWithQueue } from '../../shared/protocol/answers.js';
+import { KeyValueStore, leaseText, lockPermission } from '../../state-machine/index.js';
 import type { ListedLock, RangeRequest } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
+import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
+import { LockLimits } from './lock-limits.js';
 
 /** A page ends once its names and values are about this long, in bytes. */
 const pageBytesMax = 1024 * 1024;
 
-/** Shows who holds which lock. */
+/** A waiter's value has up to 4 KiB, so this many stay below {@link pageBytesMax}. */
+export const listedWaitersMax = 100;
+
+/** Shows who holds which lock, and who waits for it. */
 @Injectable()
 export class LockListService {
   constructor(
     private readonly store: KeyValueStore,
     private readonly barrier: ReadBarrier,
     private readonly access: Access,
+    private readonly limits: LockLimits,
   ) {}
 
   /** @param render - The values are JSON texts in views, which the next write invalidates. */
@@ -46,6 +52,38 @@ export class LockListService {
       return render({ locks, next, revision: this.store.revision() });
     });
   }
+
+  /**
+   * One lock with its first waiters. It needs the same permission as the holder's value, which each of theirs may become.
+   *
+   * @param render - As for {@link list}.
+   * @throws Problem NOT_LOCKED, TOO_MANY_REQUESTS.
+   */
+  withQueue<T>(
+    context: RequestContext,
+    name: string,
+    freshness: Freshness,
+    render: (lock: LockWithQueue<Uint8Array>) => T,
+  ): Promise<T> {
+    this.limits.chargeRead(context);
+    return this.barrier.scan(context, freshness, () => {
+      this.access.require(context, [lockPermission(name, 'read')]);
+      const { locks } = this.store.read();
+      const lock = requireLocked(locks.describe(name));
+      const queue = locks
+        .firstWaiters(name, listedWaitersMax)
+        .map(({ owner, value }) => ({ token: owner === '' ? null : owner, value }));
+      return render({ ...statusOf(lock, this.store.peek().timeMs), queue });
+    });
+  }
+}
+
+/** @throws Problem NOT_LOCKED for null. */
+export function requireLocked<Found>(lock: Found | null): Found {
+  if (lock === null) {
+    throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
+  }
+  return lock;
 }
 
 function statusOf({ lease, grantedMs, ...lock }: ListedLock, nowMs: number): LockStatus<Uint8Array> {

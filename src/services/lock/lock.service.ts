@@ -13,6 +13,7 @@ import type { Freshness } from '../gateway/read-barrier.js';
 import { randomLease } from '../lease/random-lease.js';
 import { holderJson } from './holder-json.js';
 import { LockLimits } from './lock-limits.js';
+import { requireLocked } from './lock-list.service.js';
 import type { LockRequest } from './lock-request.js';
 import { LockWaits } from './lock-waits.js';
 import type { AcquireCommand, HeldSince, WaitingOutcome } from './waiting-requests.js';
@@ -47,10 +48,7 @@ export class LockService {
   async holder(context: RequestContext, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
     await this.barrier.wait(context, freshness);
     this.access.require(context, [lockPermission(name, 'read')]);
-    const holder = this.store.read().locks.holder(name);
-    if (holder === null) {
-      throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
-    }
+    const holder = requireLocked(this.store.read().locks.holder(name));
     return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
   }
 

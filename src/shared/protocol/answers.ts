@@ -164,6 +164,18 @@ export interface LockStatus<Value = unknown> extends Holder<Value>, Lease {
   readonly waiters: number;
 }
 
+/** A request that waits for a lock. */
+export interface LockWaiter<Value = unknown> {
+  /** Name of the token of the request. */
+  readonly token: string | null;
+  readonly value: Value;
+}
+
+export interface LockWithQueue<Value = unknown> extends LockStatus<Value> {
+  /** The first waiters, in the order in which they get the lock. */
+  readonly queue: readonly LockWaiter<Value>[];
+}
+
 export interface LockPage<Value = unknown> {
   readonly locks: readonly LockStatus<Value>[];
   /** `after` of the next page; null: this is the last one. */

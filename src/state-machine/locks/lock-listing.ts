@@ -18,7 +18,7 @@ export interface ListedLock {
   readonly waiters: number;
 }
 
-interface Sources {
+export interface ListingSources {
   readonly keyspace: Keyspace;
   readonly leases: Leases;
   readonly holders: Holders;
@@ -31,13 +31,13 @@ interface Sources {
  * A name instead of a lock ends the page: more locks may follow after it.
  */
 export function* listLocks(
-  { keyspace, leases, holders, waitingCount }: Sources,
+  sources: ListingSources,
   range: Record<'prefix' | 'after', string>,
 ): Generator<ListedLock | string, void> {
   let expired = 0;
-  for (const name of keyspace.holders.names(range)) {
-    const holder = holders.find(name);
-    if (holder === null) {
+  for (const name of sources.keyspace.holders.names(range)) {
+    const lock = describeLock(sources, name);
+    if (lock === null) {
       expired += 1;
       if (expired === expiredPerPageMax) {
         yield name;
@@ -45,10 +45,22 @@ export function* listLocks(
       }
       continue;
     }
-    const { key, fence } = holder;
-    const [lease, stored] = [leases.find(holder.lease), keyspace.get(key)];
-    assert(lease !== undefined && stored !== undefined, 'a holder has a lease and a key');
-    const grantedMs = keyspace.holders.grantedMs(name) ?? keyspace.historyReader.originOf(key, fence)?.timeMs ?? null;
-    yield { name, fence, value: stored.value, lease, grantedMs, waiters: waitingCount(name) };
+    yield lock;
   }
+}
+
+/** Null if the lock is free. */
+export function describeLock(
+  { keyspace, leases, holders, waitingCount }: ListingSources,
+  name: string,
+): ListedLock | null {
+  const holder = holders.find(name);
+  if (holder === null) {
+    return null;
+  }
+  const { key, fence } = holder;
+  const [lease, stored] = [leases.find(holder.lease), keyspace.get(key)];
+  assert(lease !== undefined && stored !== undefined, 'a holder has a lease and a key');
+  const grantedMs = keyspace.holders.grantedMs(name) ?? keyspace.historyReader.originOf(key, fence)?.timeMs ?? null;
+  return { name, fence, value: stored.value, lease, grantedMs, waiters: waitingCount(name) };
 }

@@ -16,8 +16,8 @@ import type { LogContext } from '../tables/log-context.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import type { Hash64 } from '../tables/state-checksum.js';
 import { holderKey, Holders } from './holders.js';
-import { listLocks } from './lock-listing.js';
-import type { ListedLock } from './lock-listing.js';
+import { describeLock, listLocks } from './lock-listing.js';
+import type { ListedLock, ListingSources } from './lock-listing.js';
 import { waiterKeptMs, WaitQueue } from './wait-queue.js';
 import type { Waiter } from './wait-queue.js';
 import { readWaiter, waiterRecords } from './waiter-records.js';
@@ -83,9 +83,17 @@ export class Locks {
 
   /** See {@link listLocks}. Valid until the next change. */
   list(range: Record<'prefix' | 'after', string>): Iterable<ListedLock | string> {
-    const { keyspace, leases } = this.features;
-    const waitingCount = (name: string): number => this.queue.waitingCount(name, this.context.timeMs);
-    return listLocks({ keyspace, leases, holders: this.holders, waitingCount }, range);
+    return listLocks(this.listingSources, range);
+  }
+
+  /** One lock of {@link list}; null if it is free. */
+  describe(name: string): ListedLock | null {
+    return describeLock(this.listingSources, name);
+  }
+
+  /** The first requests that wait for a lock, in the order in which they get it. */
+  firstWaiters(name: string, countMax: number): readonly Pick<Waiter, 'value' | 'owner'>[] {
+    return this.queue.waiting(name, this.context.timeMs).take(countMax).toArray();
   }
 
   waiter(name: QueueEntryId): Pick<Waiter, 'attemptId' | 'phase'> | undefined {
@@ -152,6 +160,12 @@ export class Locks {
       this.features.limits.growth({ keys: 1, bytes })?.setKey(key, bytes).refusal({ isLock: true }) ?? null;
     const isQueued = (): boolean => (this.queue.find(command)?.phase ?? 'granted') !== 'granted';
     return refusal === null || isQueued() || this.holders.find(command.name) !== null ? null : refusal;
+  }
+
+  private get listingSources(): ListingSources {
+    const { keyspace, leases } = this.features;
+    const waitingCount = (name: string): number => this.queue.waitingCount(name, this.context.timeMs);
+    return { keyspace, leases, holders: this.holders, waitingCount };
   }
 
   /** A request that has a waiter or the lock continues in a full store, and so does one that only finds the lock held. */

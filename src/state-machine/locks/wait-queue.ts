@@ -152,9 +152,18 @@ export class WaitQueue {
   waitingCount(name: string, nowMs: number): number {
     let count = 0;
     for (const { waiter } of this.byName.get(name)?.entries.values() ?? []) {
-      count += Number(waiter.phase === 'waiting' && waiter.renewedMs + waiterFreshMs >= nowMs);
+      count += Number(isWaiting(waiter, nowMs));
     }
     return count;
+  }
+
+  /** The requests that {@link waitingCount} counts, in the order in which they get the lock. */
+  *waiting(name: string, nowMs: number): Generator<Waiter, void> {
+    for (const { waiter } of this.byName.get(name)?.entries.values() ?? []) {
+      if (isWaiting(waiter, nowMs)) {
+        yield waiter;
+      }
+    }
   }
 
   /** The first waiter of a lock that still waits. @param nowMs - Never falls from call to call. */
@@ -237,6 +246,10 @@ export class WaitQueue {
       this.changed = null;
     }
   }
+}
+
+function isWaiting({ phase, renewedMs }: Waiter, nowMs: number): boolean {
+  return phase === 'waiting' && renewedMs + waiterFreshMs >= nowMs;
 }
 
 function compareTurns(left: Turn, right: Turn): number {

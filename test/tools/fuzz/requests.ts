@@ -95,7 +95,7 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [4, 'DELETE /lease/{id}', (inputs) => ({ name: inputs.lease() })],
   [20, 'POST /lock/{path}', acquireLock],
   [3, 'GET /lock', listLocks],
-  [4, 'GET /lock/{path}', (inputs) => ({ name: inputs.lock() })],
+  [4, 'GET /lock/{path}', (inputs) => ({ name: inputs.lock(), query: inputs.maybe(0.5, { waiters: true }) })],
   [6, 'DELETE /lock/{path}', releaseLock],
   [10, 'GET /watch', watch],
   [2, 'GET /discovery/prometheus', (inputs) => ({ query: { service: inputs.prefix() } })],

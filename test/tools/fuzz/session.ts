@@ -177,7 +177,9 @@ export class Session {
     const response = await this.node.app.inject(options);
     if (stateReads.test(operation)) {
       const reloaded = contentOf(await this.reloaded.app.inject(options));
-      const expected = operation === 'GET /lock' ? withUnknownAges(contentOf(response), reloaded) : contentOf(response);
+      const expected = operation.startsWith('GET /lock')
+        ? withUnknownAges(contentOf(response), reloaded)
+        : contentOf(response);
       ok(reloaded === expected, 'a read differs after a snapshot');
     }
     if (request.method !== 'HEAD' && String(response.headers['content-type']).includes('json')) {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { at } from '../../../src/shared/lib/assert.js';
-import { encodeText } from '../../../src/shared/lib/bytes.js';
+import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
 import { Random } from '../../../src/shared/lib/random.js';
 import { encodeCommand, KeyValueStore, leaseLevel, lockAttemptsLevel } from '../../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, CommandResult, Idempotency } from '../../../src/state-machine/index.js';
@@ -388,4 +388,27 @@ test.each(Array.from({ length: 15 }, (_, seed) => seed))('has one holder at a ti
       last = { lease: holder ?? 0, fence };
     }
   }
+});
+
+test('the first waiters are those that still wait, in the order in which they get the lock', () => {
+  const node = new Locked(lockAttemptsLevel);
+  const queue = (countMax: number): string[] =>
+    node.store
+      .read()
+      .locks.firstWaiters('job', countMax)
+      .map(({ value }) => decodeText(value));
+  for (const lease of [1, 9, 3, 7, 5, 2]) {
+    const value = encodeText(String(lease));
+    node.apply({ kind: 'lock', step: 'acquire', name: 'job', lease, ttlMs: 60_000, value, waits: true, asker: 0 });
+  }
+  node.leave(3);
+  node.timeMs = 2001;
+  node.renew(2, 5, 7);
+  expect([queue(100), queue(2)]).toEqual([
+    ['7', '5', '2'],
+    ['7', '5'],
+  ]);
+  node.reload();
+  node.apply({ kind: 'lock', step: 'release', name: 'job', fence: node.fence });
+  expect([node.holder, queue(100)]).toEqual([7, ['5', '2']]);
 });

@@ -1,7 +1,5 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '@nestjs/swagger';
-import { z } from 'zod';
-import type { LockPage } from '../../../shared/protocol/answers.js';
 import { LockListService } from '../../../services/lock/lock-list.service.js';
 import {
   HttpResponse,
@@ -15,30 +13,11 @@ import {
   RoutePolicy,
   waitingProblems,
 } from '../../index.js';
-import type { ApiRequest, BodyText } from '../../index.js';
-import { holderSchema, revision } from '../shared/common.dto.js';
+import type { ApiRequest } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import { freshnessOf, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, listOptions } from '../shared/read-options.js';
-
-const lockStatusSchema = z
-  .object({
-    ...holderSchema.shape,
-    lease: z.string().meta({ description: "The holder's lease." }),
-    ttlMs: z.int(),
-    remainingMs: z.int().meta({ description: 'Time until the lease expires unless it is renewed.' }),
-    heldMs: z.int().nullable().meta({ description: 'Time since the lock was acquired. Null if unknown.' }),
-    token: z.string().nullable().meta({ description: 'Name of the token that owns the lease, if any.' }),
-    waiters: z.int().min(0).meta({ description: 'Number of requests that wait for the lock, on all nodes.' }),
-  })
-  .meta({ id: 'LockStatus' });
-
-const lockPageSchema = z
-  .object({
-    locks: z.array(lockStatusSchema),
-    next: z.string().nullable().meta({ description: 'Pass it as `after` for the next page. Null on the last page.' }),
-    revision,
-  })
-  .meta({ id: 'LockPage' });
+import { pageJson } from './lock-json.js';
+import { lockPageSchema } from './lock.dto.js';
 
 /** The list of locks over HTTP. */
 @ApiTags('locks')
@@ -76,14 +55,4 @@ export class LockListController {
       (page) => new HttpResponse(200, contentHeaders, joinIfCapacity(socket, pageJson(page))),
     );
   }
-}
-
-/** Each value keeps the text that was written. */
-function pageJson(page: LockPage<Uint8Array>): BodyText[] {
-  const locks = page.locks.flatMap(({ value, ...fields }, index) => [
-    `${index === 0 ? '' : ','}${JSON.stringify(fields).slice(0, -1)},"value":`,
-    value,
-    '}',
-  ]);
-  return ['{"locks":[', ...locks, `],"next":${JSON.stringify(page.next)},"revision":${page.revision}}\n`];
 }

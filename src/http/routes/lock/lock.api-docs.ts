@@ -1,5 +1,6 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam } from '@nestjs/swagger';
+import { listedWaitersMax } from '../../../services/lock/lock-list.service.js';
 import {
   ApiFenceCluster,
   ApiIdempotency,
@@ -19,8 +20,8 @@ import {
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { holderSchema, writtenSchema } from '../shared/common.dto.js';
-import { lockBodySchema, lockSchema } from './lock.dto.js';
+import { writtenSchema } from '../shared/common.dto.js';
+import { lockBodySchema, lockSchema, shownLockSchema } from './lock.dto.js';
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_KEY'];
 const writeProblems: readonly ProblemCode[] = [...leaseWriteProblems, 'INVALID_KEY', 'LOCK_LOST'];
@@ -59,8 +60,13 @@ export function ApiShowLock(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'Show who holds a lock' }),
     ApiLockName(),
+    ApiOption(
+      'waiters',
+      `Adds the fields that \`GET /lock\` has for this lock, and its first ${listedWaitersMax} waiters as \`queue\`.`,
+      { type: 'boolean' },
+    ),
     ApiReadLevel(),
-    ApiJsonResponse('The holder.', holderSchema),
+    ApiJsonResponse('The holder.', shownLockSchema),
     ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT', 'NOT_LOCKED']),
   );
 }

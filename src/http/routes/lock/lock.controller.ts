@@ -3,9 +3,18 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../platform/config/config.module.js';
 import type { Settings } from '../../../platform/config/table/settings.js';
 import { holderJson } from '../../../services/lock/holder-json.js';
+import { LockListService } from '../../../services/lock/lock-list.service.js';
 import { LockService } from '../../../services/lock/lock.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
-import { HttpResponse, ApiRequestId, jsonResponse, ParsedRequest, Problem, RoutePolicy } from '../../index.js';
+import {
+  HttpResponse,
+  ApiRequestId,
+  joinIfCapacity,
+  jsonResponse,
+  ParsedRequest,
+  Problem,
+  RoutePolicy,
+} from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { contentHeaders } from '../shared/content-headers.js';
@@ -13,6 +22,7 @@ import { checkedLockName } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { freshnessOf } from '../shared/read-options.js';
 import { lockBodyOf } from './lock-body.js';
+import { queueJson } from './lock-json.js';
 import { ApiAcquireLock, ApiReleaseLock, ApiShowLock } from './lock.api-docs.js';
 
 /** A larger body would hold its part of `http-request-bytes-max` for the whole wait. Only padding makes one that long. */
@@ -25,6 +35,7 @@ const WAITING_BODY_BYTES_MAX = 16 * 1024;
 export class LockController {
   constructor(
     private readonly locks: LockService,
+    private readonly listing: LockListService,
     private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
@@ -52,7 +63,17 @@ export class LockController {
   @Get('*')
   @RoutePolicy({ access: 'token', clientLimit: 'none' })
   async showLock(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const holder = await this.locks.holder(request, checkedLockName(request.rest), freshnessOf(request.query));
+    const name = checkedLockName(request.rest);
+    const freshness = freshnessOf(request.query);
+    if (request.query.flag('waiters')) {
+      return this.listing.withQueue(
+        request,
+        name,
+        freshness,
+        (lock) => new HttpResponse(200, contentHeaders, joinIfCapacity(request.socket, queueJson(lock))),
+      );
+    }
+    const holder = await this.locks.holder(request, name, freshness);
     return new HttpResponse(200, contentHeaders, `${holderJson(holder.name, holder)}\n`);
   }
 

@@ -114,6 +114,8 @@ test.each<[number, string, Sent?]>([
   [200, 'POST /lease/LEASE/keepalive'],
   [200, 'POST /lock/l?wait=1m', { body: '{"lease": "LEASE", "value": 1.10}' }],
   [200, 'GET /lock/l'],
+  [200, 'GET /lock/l?waiters=true'],
+  [400, 'GET /lock/l?waiters=all'],
   [200, 'GET /lock'],
   [200, 'GET /watch?lock=l&wait=1m'],
   [409, 'POST /lock/l', { body: '{"ttl": "1h"}' }],
