@@ -61,6 +61,8 @@ const shortening = 'On a terminal, values are shortened to 80 characters. Pipes 
 
 export const locksHelp = `
 Output:
+  The first 100 waiters follow their lock, in the order in which they get it. In JSON, they are its
+  queue, which is null if the node is too old to name them.
   ${shortening}`;
 
 export const jobsHelp = `

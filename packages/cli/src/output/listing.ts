@@ -3,9 +3,13 @@ import type { Output } from './output.js';
 import { tableOf } from './table.js';
 import { jsonLine } from './values.js';
 
+export type Row = readonly (string | number | null | undefined)[];
+
 export interface Columns<Item> {
   readonly head: readonly string[];
-  readonly rowOf: (item: Item) => readonly (string | number | null | undefined)[];
+  readonly rowOf: (item: Item) => Row;
+  /** Further rows of an item, which follow its own. */
+  readonly rowsBelow?: (item: Item) => readonly Row[];
 }
 
 const bufferedCharactersMax = 65_536;
@@ -47,7 +51,7 @@ export async function* jsonArray(items: AsyncIterable<unknown>): AsyncGenerator<
 
 async function* tableBlocks<Item>(
   items: AsyncIterable<Item>,
-  { head, rowOf }: Columns<Item>,
+  { head, rowOf, rowsBelow }: Columns<Item>,
 ): AsyncGenerator<string, void> {
   const rows: (readonly unknown[])[] = [];
   let characters = 0;
@@ -62,9 +66,9 @@ async function* tableBlocks<Item>(
       characters = 0;
       isFirst = false;
     }
-    const row = rowOf(item);
-    rows.push(row);
-    characters += row.join().length;
+    const added = [rowOf(item), ...(rowsBelow?.(item) ?? [])];
+    rows.push(...added);
+    characters += added.join().length;
   }
   yield await block();
 }
