@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { durationMs } from '../../../client/src/duration.js';
 import { listJobs, triggerJob } from '../../../client/src/index.js';
-import type { JobStatus } from '../../../client/src/index.js';
+import type { JobStatus, RecordedRun } from '../../../client/src/index.js';
 import { defaultJobPrefix } from '../../../client/src/jobs/job-list.js';
 import { recordSuffix } from '../../../client/src/jobs/job-record.js';
 import { withClient } from '../command.js';
@@ -20,7 +20,7 @@ export function addJobCommands(program: Command): void {
   program
     .command('jobs [prefix]')
     .description(`list the scheduled jobs, by default those under ${defaultJobPrefix}`)
-    .option('--check', 'exit with 1 if a job is overdue, and with 3 if there is none')
+    .option('--check', 'exit with 1 if a job is overdue or its run is lost, and with 3 if there is none')
     .option('--grace <time>', 'how long a run may be due without a success (default: 1h)')
     .addHelpText('after', jobsHelp)
     .action(withClient<JobsFlags>(list))
@@ -40,9 +40,12 @@ async function list({ client, output, options }: Context<JobsFlags>, prefix = de
     }
     output.note(message);
   }
-  const overdue = jobs.filter((job) => job.overdue);
-  if (options.check && overdue.length > 0) {
-    throw new CommandFailure(overdue.map(overdueText).join('\n'));
+  const problems = [
+    ...jobs.filter((job) => job.lost).map(lostText),
+    ...jobs.filter((job) => job.overdue).map(overdueText),
+  ];
+  if (options.check && problems.length > 0) {
+    throw new CommandFailure(problems.join('\n'));
   }
 }
 
@@ -57,17 +60,24 @@ function rowOf(job: JobStatus): (string | null | undefined)[] {
   );
 }
 
-function statusOf({ run, nextDueAt, triggered, overdue }: JobStatus): string {
+function statusOf({ run, nextDueAt, triggered, overdue, lost }: JobStatus): string {
   if (nextDueAt === null) {
     return 'invalid record';
   }
-  const notes = [
-    run !== null && run.attempt > 1 && `attempt ${run.attempt}`,
-    run?.manual === true && 'manual',
-    triggered && 'run requested',
-    overdue && 'overdue',
+  const notes = [...(run === null ? [] : notesOn(run)), triggered && 'run requested', overdue && 'overdue'];
+  return [lost ? 'lost' : (run?.status ?? 'not run yet'), ...notes.filter((note) => note !== false)].join(', ');
+}
+
+function notesOn({ attempt, manual, retryAt }: RecordedRun): (string | false)[] {
+  return [
+    attempt > 1 && `attempt ${attempt}`,
+    manual && 'manual',
+    retryAt !== null && `retry due ${withoutMilliseconds(retryAt)}`,
   ];
-  return [run?.status ?? 'not run yet', ...notes.filter((note) => note !== false)].join(', ');
+}
+
+function lostText({ name }: JobStatus): string {
+  return `${JSON.stringify(name)} has a lost run: its replica crashed or lost the lock, and no other one has taken over.`;
 }
 
 function overdueText({ name, owedSince, nextDueAt, holder }: JobStatus): string {

@@ -66,6 +66,24 @@ it('fails a check for a job that is overdue or damaged, and says which', async (
   }
 });
 
+it('shows a lost run and the time of a retry, and fails a check only for the former', async () => {
+  const [dueAt, nextDueAt] = ['2030-01-01T02:00:00Z', '2999-01-01T02:00:00Z'];
+  await store.putMany({
+    'd/lost/job': { nextDueAt, run: { dueAt, status: 'running' } },
+    'e/new/job': { nextDueAt, run: { dueAt, status: 'retrying', retryAt: '2030-01-01T02:01:00.250Z' } },
+    'e/old/job': { nextDueAt, run: { dueAt, status: 'retrying' } },
+  });
+  expect(await raftctl('jobs d/ --check')).toEqual({
+    code: 1,
+    out: expect.stringContaining('Z   lost   '),
+    errors: expect.stringContaining('"d/lost" has a lost run'),
+  });
+  expect(await raftctl('jobs e/ --check')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/retrying, retry due 2030-01-01T02:01:00Z .*\n.* retrying /),
+  });
+});
+
 it.each([
   ['jobs none/', 0, 'No job begins with "none/"'],
   ['jobs none/ --check', 3, 'No job begins with "none/"'],

@@ -23,6 +23,11 @@ export interface RecordedRun {
   readonly startedAt: string | null;
   readonly endedAt: string | null;
   readonly error: string | null;
+  /**
+   * When the next attempt of a `retrying` run is due. It is null if the next occurrence or the deadline comes first, or
+   * if a client before version 0.9.0 has recorded the run.
+   */
+  readonly retryAt: string | null;
 }
 
 /** The value of the key `NAME/job`. A member is null if it is missing or invalid there. */
@@ -97,6 +102,8 @@ function runOf(stored: Readonly<Record<string, unknown>>): RecordedRun | null {
     startedAt: timeOf(stored.startedAt),
     endedAt: timeOf(stored.endedAt),
     error: textOf(stored.error),
+    // A client of 0.8.0 keeps the member when it changes the status.
+    retryAt: status === 'retrying' ? timeOf(stored.retryAt) : null,
   };
 }
 

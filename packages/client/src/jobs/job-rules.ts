@@ -34,22 +34,24 @@ export type Outcome =
 /** A recorded time that is further ahead comes from a wrong clock, and must not suppress runs. */
 const skewMsMax = 300_000;
 
+const unended = { endedAt: null, error: null, retryAt: null } as const;
+
 /** Decides what the holder of a job's lock does next, while it runs no attempt. */
 export function decide({ record: stored, isTriggered, nowMs }: Observation, rules: JobRules): Decision {
   const { record, dueAt } = advanceCalendar(stored, nowMs, rules.calendar);
   const { run } = record;
   const start = (next: Pick<RecordedRun, 'dueAt' | 'attempt' | 'manual'>): Decision['record'] => ({
     ...record,
-    run: { ...next, status: 'running', host: rules.host, startedAt: isoOf(nowMs), endedAt: null, error: null },
+    run: { ...next, status: 'running', host: rules.host, startedAt: isoOf(nowMs), ...unended },
   });
   const startInTime = (last: RecordedRun, attempt: number): Decision => ({
     record: isLate(last, nowMs, rules)
-      ? { ...record, run: { ...last, status: 'missed' } }
+      ? { ...record, run: { ...last, status: 'missed', retryAt: null } }
       : start({ dueAt: last.dueAt, attempt, manual: last.manual }),
   });
 
   if (dueAt !== null) {
-    const untried = { host: null, startedAt: null, endedAt: null, error: null };
+    const untried = { host: null, startedAt: null, ...unended };
     return startInTime({ dueAt, attempt: 1, manual: false, status: 'missed', ...untried }, 1);
   }
   if (run?.status === 'running') {
@@ -103,14 +105,21 @@ export function withOutcome<Kept extends JobRecord>(
   record: Kept,
   outcome: Outcome,
   nowMs: number,
-  { attempts }: JobRules,
+  rules: JobRules,
 ): Kept {
   const { run } = record;
-  const hasAttemptLeft = run !== null && run.attempt < attempts;
+  const hasAttemptLeft = run !== null && run.attempt < rules.attempts;
   const status = outcome.status === 'failed' && hasAttemptLeft ? 'retrying' : outcome.status;
+  const retryAt = status === 'retrying' ? retryTimeOf(record, nowMs + rules.retryMs, rules) : null;
   return {
     ...record,
     owedSince: status === 'succeeded' ? null : record.owedSince,
-    run: run && { ...run, ...outcome, status, endedAt: isoOf(nowMs) },
+    run: run && { ...run, ...outcome, status, endedAt: isoOf(nowMs), retryAt },
   };
+}
+
+/** Null if {@link decide} will start no retry when the pause ends. */
+function retryTimeOf({ run, nextDueAt }: JobRecord, pauseEndMs: number, rules: JobRules): string | null {
+  const isBeforeNext = nextDueAt !== null && pauseEndMs < Date.parse(nextDueAt);
+  return isBeforeNext && run !== null && !isLate(run, pauseEndMs, rules) ? isoOf(pauseEndMs) : null;
 }

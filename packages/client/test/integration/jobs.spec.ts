@@ -2,9 +2,18 @@ import { hostname } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { startNode } from '../../../../src/index.js';
 import { Deferred } from '../../../../src/shared/lib/deferred.js';
+import type { Lock } from '../../../../src/shared/protocol/answers.js';
 import { until } from '../../../../test/support/eventually.js';
 import { exactJson, FetchTransport, listJobs, rawJson, triggerJob } from '../../src/index.js';
-import type { ClientOptions, JobRun, JobWork, RaftdbClient, RunStatus, ScheduleOptions } from '../../src/index.js';
+import type {
+  ClientOptions,
+  JobRun,
+  JobStatus,
+  JobWork,
+  RaftdbClient,
+  RunStatus,
+  ScheduleOptions,
+} from '../../src/index.js';
 import type { JobRecord } from '../../src/jobs/job-record.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
@@ -423,4 +432,46 @@ it('lists jobs with their holders and requests, and triggers only those that exi
   expect(await listJobs(store, 'jobs/gone', { graceMs: 86_400_000 })).toMatchObject([{ overdue: false }]);
   expect(await store.count('jobs/none')).toBe(0);
   await expect(listJobs(store, '', { keysMax: 2 })).rejects.toThrow('More than 2 keys');
+});
+
+describe('a run that is recorded as running', () => {
+  const recorded = (status: RunStatus) => ({ nextDueAt: night(2), run: { dueAt: night(1), status, host: 'a' } });
+  const acquire = async () =>
+    (await store.request<Lock>('POST', `/lock/${name}`, { body: { ttl: '1h', value: 'a' } })).fence;
+  const release = (fence: number) => store.request('DELETE', `/lock/${name}?fence=${fence}`);
+
+  /** Lists the job, and lets `change` happen between the listing of the keys and the reads of their values. */
+  async function listAround(change: () => Promise<unknown>): Promise<JobStatus | undefined> {
+    const options = optionsThrough(server, async (request, send) => {
+      const response = await send();
+      if (request.path.includes('keysOnly')) {
+        await change();
+      }
+      return response;
+    });
+    return (await listJobs(connect(options)))[0];
+  }
+
+  it('is lost once its lock has ended, even if a replica of the same name has the next one', async () => {
+    const fence = await acquire();
+    await store.put(key, recorded('running'));
+    expect(await listJobs(store)).toMatchObject([{ lost: false }]);
+    await release(fence);
+    expect(await listJobs(store)).toMatchObject([{ lost: true, holder: null }]);
+    await acquire();
+    expect(await listJobs(store)).toMatchObject([{ lost: true, holder: 'a' }]);
+  });
+
+  it('is not lost if it ends during the listing', async () => {
+    const fence = await acquire();
+    await store.put(key, recorded('running'));
+    const job = await listAround(() => store.put(key, recorded('succeeded')).then(() => release(fence)));
+    expect(job).toMatchObject({ lost: false, holder: null, run: { status: 'succeeded' } });
+  });
+
+  it('is not lost if it starts during the listing', async () => {
+    await store.put(key, recorded('succeeded'));
+    const job = await listAround(() => acquire().then(() => store.put(key, recorded('running'))));
+    expect(job).toMatchObject({ lost: false, holder: null, run: { status: 'running' } });
+  });
 });

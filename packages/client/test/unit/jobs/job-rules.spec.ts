@@ -71,6 +71,24 @@ it('tells when the pause before a retry ends', () => {
   }
 });
 
+it.each([
+  ['02T02:10', {}, at('02T02:11')],
+  ['02T02:10', { attempt: 2 }, null],
+  ['02T04:00', {}, null],
+  ['03T01:58', { manual: true }, at('03T01:59')],
+  ['03T01:59', { manual: true }, null],
+])('records for a failure at %s with %j that the retry is due at %p', (time, more, retryAt) => {
+  const record = recordOf(JSON.stringify({ ...owing, run: runOf('running', more) }));
+  const ended = withOutcome(record, { status: 'failed', error: 'x' }, Date.parse(at(time)), rules);
+  expect(ended.run?.retryAt).toBe(retryAt);
+});
+
+it('drops the time of a retry that is missed, also if a client of 0.8.0 has kept it', () => {
+  const stored = (status: string) => ({ ...owing, run: runOf(status, { retryAt: at('02T02:11') }) });
+  const runs = [decisionAt('02T04:01', stored('retrying')).record.run, recordOf(JSON.stringify(stored('missed'))).run];
+  expect(runs).toMatchObject(Array(2).fill({ status: 'missed', retryAt: null }));
+});
+
 it('misses an occurrence after its deadline, and owes it', () => {
   expect(decisionAt('02T04:01', { nextDueAt: at('02T02:00') }).record).toMatchObject({
     ...owing,
