@@ -2,6 +2,7 @@ import { isSameCluster } from '../../../../src/shared/rules/cluster-epoch.js';
 import { ageEncodingOf, backupMagic } from '../../../../src/backup-format/backup-file.js';
 import { BackupReader } from '../../../../src/backup-format/backup-reader.js';
 import { messageOf } from '../../../client/src/message-of.js';
+import type { Decrypt } from './age/decrypt.js';
 import { labelBytesMax, readLabel } from './age/label.js';
 import type { Label } from './age/label.js';
 import type { BackupStore } from './backup-store.js';
@@ -13,6 +14,14 @@ export type Summary =
 
 export interface ReadableSummary extends Label {
   readonly kind: 'readable';
+  /** When it was taken, by the clock of its node. A label does not tell. */
+  readonly createdMs?: number | undefined;
+}
+
+interface SummaryOptions {
+  readonly isWhole: boolean;
+  /** Without it, only the label of an encrypted backup can be read. */
+  readonly decrypt?: Decrypt | undefined;
 }
 
 /** `format`: a backup that is damaged or newer than this program. `failed`: any other error of the storage. */
@@ -50,8 +59,15 @@ export class Summarizer {
   }
 
   private readable(): Summary {
-    const { clusterId = '', revision = 0, tokenCount } = this.reader.header ?? {};
-    return { kind: 'readable', clusterId, revision, hasData: this.hasData, hasTokens: (tokenCount ?? 0) > 0 };
+    const { clusterId = '', revision = 0, tokenCount, createdMs } = this.reader.header ?? {};
+    return {
+      kind: 'readable',
+      clusterId,
+      revision,
+      hasData: this.hasData,
+      hasTokens: (tokenCount ?? 0) > 0,
+      createdMs,
+    };
   }
 
   private attempt<Result>(parse: () => Result): Result | Summary {
@@ -65,20 +81,28 @@ export class Summarizer {
 }
 
 /** Reads only as much of a stored backup as its summary needs. With `isWhole` it reads all, and so finds any damage. */
-export async function summarize(store: BackupStore, name: string, options = { isWhole: false }): Promise<Summary> {
+export async function summarize(
+  store: BackupStore,
+  name: string,
+  options: SummaryOptions = { isWhole: false },
+): Promise<Summary> {
   const summarizer = new Summarizer(options);
   try {
     const { start, bytes, close } = await peek(store.read(name), labelBytesMax);
-    const known = summaryOfAgeFile(start, options);
-    if (known !== null) {
-      await close();
-      return known;
-    }
-    for await (const chunk of bytes) {
-      summarizer.add(chunk);
-      if (summarizer.isDone) {
-        break;
+    try {
+      const encoding = ageEncodingOf(start);
+      const plaintext = encoding === null ? bytes : options.decrypt?.(bytes, encoding);
+      if (plaintext === undefined) {
+        return summaryOfAgeFile(start, options);
       }
+      for await (const chunk of plaintext) {
+        summarizer.add(chunk);
+        if (summarizer.isDone) {
+          break;
+        }
+      }
+    } finally {
+      await close();
     }
   } catch (error) {
     return unreadable(error);
@@ -86,10 +110,7 @@ export async function summarize(store: BackupStore, name: string, options = { is
   return summarizer.finish();
 }
 
-function summaryOfAgeFile(start: Buffer, { isWhole }: { readonly isWhole: boolean }): Summary | null {
-  if (ageEncodingOf(start) === null) {
-    return null;
-  }
+function summaryOfAgeFile(start: Buffer, { isWhole }: SummaryOptions): Summary {
   const label = readLabel(start);
   if (label !== null && !isWhole) {
     return { kind: 'readable', ...label };

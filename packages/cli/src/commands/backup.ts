@@ -1,17 +1,12 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { revisionBump, revisionBumpMax } from '../../../../src/shared/rules/revision-bump.js';
-import { withLocation } from '../backups/location.js';
+import { defaultMaxAge, list } from '../backups/list.js';
 import type { RestoreFlags } from '../backups/restoring/restore.js';
-import type { S3Flags } from '../backups/s3-client.js';
 import type { SaveFlags } from '../backups/saving/save.js';
-import { listBackups } from '../backups/series.js';
 import { withClient } from '../command.js';
-import type { Context } from '../command.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { backupHelp, backupsHelp, restoreHelp } from '../help/backups.js';
 import { collect, folderName, levelOption, wholeNumber } from '../input.js';
-import { tableOf } from '../output/table.js';
 import { addFolderOptions } from '../recovery/folder-options.js';
 
 export function addBackupCommands(program: Command): void {
@@ -31,6 +26,9 @@ export function addBackupCommands(program: Command): void {
     );
   addS3Options(program.command('backups <location>'))
     .description('list the backups in a directory or S3 prefix, oldest first')
+    .option('--check', 'exit with 1 unless the newest is young, has data and is whole, and with 3 if there is none')
+    .option('--max-age <time>', `how old the newest may be (default: ${defaultMaxAge})`)
+    .addOption(identityFileOption())
     .addHelpText('after', backupsHelp)
     .action(withClient(list));
   addRestoreCommand(program);
@@ -41,11 +39,7 @@ function addRestoreCommand(program: Command): void {
     .description(
       'replace ALL keys, or one folder or key, with those of a backup; LOCATION/latest is the newest of a series',
     )
-    .option(
-      '--identity-file <file>',
-      'decrypt with a private key in this file, as age-keygen writes it; can be repeated',
-      collect,
-    )
+    .addOption(identityFileOption())
     .option('--tokens', 'also restore the tokens of an encrypted backup')
     .option('--tokens-only', 'restore the tokens, and leave the keys as they are')
     .option('--bump-revision <number>', `raise the revision by at least this much (default: ${revisionBump})`, bumpOf)
@@ -67,6 +61,11 @@ function addRestoreCommand(program: Command): void {
   );
 }
 
+function identityFileOption(): Option {
+  const description = 'decrypt with a private key in this file, as age-keygen writes it; can be repeated';
+  return new Option('--identity-file <file>', description).argParser(collect);
+}
+
 function bumpOf(text: string): number {
   const bump = wholeNumber(text);
   if (bump < 1 || bump > revisionBumpMax) {
@@ -80,15 +79,4 @@ function addS3Options(command: Command): Command {
   return command
     .option('--s3-endpoint <url>', 'S3-compatible server (default: AWS_ENDPOINT_URL, otherwise AWS)')
     .addOption(new Option('--s3-addressing <style>', addressing).choices(['path', 'virtual']));
-}
-
-function list({ output, options, interruption }: Context<S3Flags>, location = ''): Promise<void> {
-  return withLocation(location, { ...options, signal: interruption() }, async ({ store, name }) => {
-    if (name !== null) {
-      throw new CommandFailure(`${location} is not a directory or an S3 prefix.`, exitCodes.wrongUse);
-    }
-    const backups = (await listBackups(store)).map((backup) => ({ ...backup, file: store.locate(backup.name) }));
-    const rows = backups.map(({ file, bytes }) => [file, bytes]);
-    await output.result(backups, () => tableOf(['BACKUP', 'BYTES'], rows));
-  });
 }

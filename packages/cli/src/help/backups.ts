@@ -72,8 +72,17 @@ Examples:
 export const backupsHelp = `
 For series and the S3 settings, see raftctl backup --help.
 
-Example:
-  raftctl backups backups/`;
+The check:
+  --check reads all of the newest backup, and needs no node. It fails if the backup has no
+  permanent key, or if the time in its name is more than five minutes ahead. The age counts from
+  that time, or from the one inside the backup if that is earlier.
+
+  Without --identity-file, it checks only the name and the label of an encrypted backup, and says
+  so. The label tells whether the backup has data, but not whether it is whole.
+
+Examples:
+  raftctl backups backups/
+  raftctl backups backups/ --check --max-age 26h --identity-file backup.key`;
 
 export const restoreHelp = `
 What a full restore does, what becomes of TTLs, and how to choose --bump-revision, is described in

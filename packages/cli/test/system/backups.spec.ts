@@ -24,6 +24,7 @@ import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { RaftdbClient } from '../../../client/src/index.js';
 import { openClusterWarning } from '../../src/auth-status.js';
+import { backupName } from '../../src/backups/series.js';
 import { newAgeKey } from '../support/age-keys.js';
 import { backupOf } from '../support/backup-of.js';
 import { endOf, startIn, withServer } from '../../../../test/support/raftctl.js';
@@ -72,6 +73,17 @@ const nameOf = (year: number): string => `raftdb-${year}-01-31T02-00-00.000Z.bac
 
 function itStoresBackups(storage: Storage): void {
   const { root } = storage;
+
+  it('checks the newest backup of a series', async () => {
+    const check = (): Promise<Run> =>
+      raftctl(['backups', `${root}/checked`, '--check', '--max-age', '1h', '-o', 'json']);
+    const name = `checked/${backupName(new Date())}`;
+    await storage.put(name, whole);
+    const passed = await check();
+    expect([passed.code, JSON.parse(passed.out)]).toMatchObject([0, [{ bytes: whole.length }]]);
+    await storage.put(name, whole.subarray(0, -1));
+    expect(await check()).toMatchObject({ code: 1, errors: expect.stringContaining('its end is missing') });
+  });
 
   it('restores the latest backup or a named one, and once for one idempotency key', async () => {
     const series = `${root}/é +%41`;
