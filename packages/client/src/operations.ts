@@ -72,7 +72,8 @@ export function incrementOperation(key: string, members: Readonly<Record<string,
   return {
     level: null,
     toJson: () => `{"op":"increment","key":${JSON.stringify(key)}${membersOf(members)}}`,
-    bodyOf: ({ value, revision }) => ({ value, revision }),
+    bodyOf: ({ value, revision, remainingMs }) =>
+      remainingMs === undefined ? { value, revision } : { value, revision, remainingMs },
   };
 }
 

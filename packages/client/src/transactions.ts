@@ -1,4 +1,4 @@
-import type { Item } from '../../../src/shared/protocol/answers.js';
+import type { Incremented, Item } from '../../../src/shared/protocol/answers.js';
 import type { WriteTargets } from './requests/call.js';
 
 /** A condition on one key, or on the holder of a lock. */
@@ -52,7 +52,7 @@ export interface Transaction {
 
 export type OperationResult =
   | { readonly revision: number }
-  | { readonly revision: number; readonly value: number }
+  | Incremented
   | { readonly deleted: number }
   | { readonly item: Item | null }
   | { readonly items: readonly Item[]; readonly next: string | null }

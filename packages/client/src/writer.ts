@@ -188,10 +188,10 @@ export class Writer {
   }
 
   /**
-   * Adds to the integer of a key, and returns the sum as `value`. A missing key counts as 0. See
-   * `docs/reference/api.md#increments`.
+   * Adds to the integer of a key, and returns the sum as `value`, with `remainingMs` if the key has a TTL. A missing key
+   * counts as 0. See `docs/reference/api.md#increments`.
    *
-   * @throws RaftdbError `OUT_OF_RANGE` if the sum would break a bound, with the current value in `details.value`.
+   * @throws RaftdbError `OUT_OF_RANGE` if the sum would break a bound, with `value` and `remainingMs` in `details`.
    *   `NOT_AN_INTEGER` if the key holds anything else.
    */
   async increment(key: string, options: IncrementOptions = {}): Promise<Incremented> {

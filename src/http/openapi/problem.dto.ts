@@ -40,6 +40,9 @@ export const problemSchema = z
       .meta({ description: 'With `FORBIDDEN`: the permission that the token lacks.' }),
     violation: violationSchema.optional(),
     value: z.int().optional().meta({ description: 'With `OUT_OF_RANGE`: the current value of the key.' }),
+    remainingMs: z.int().min(0).optional().meta({
+      description: 'With `OUT_OF_RANGE`, from feature level 10: the remaining time to live, if the key has a `ttl`.',
+    }),
     revision: z.int().optional().meta({ description: 'With `REVISION_GONE`: the current revision.' }),
     oldest: z
       .int()

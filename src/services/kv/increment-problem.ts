@@ -14,8 +14,8 @@ export function incrementProblem(
     const detail = `The value of ${name} is not an integer of at most 53 bits, such as 5 but not "5" or 5.0. Nothing was changed. Overwrite or delete it; raftctl put stores a number only with --json.`;
     return new Problem('NOT_AN_INTEGER', detail);
   }
-  const { value } = refusal;
+  const { value, remainingMs } = refusal;
   const bound = value + by > max ? `above ${max}` : `below ${min}`;
   const detail = `The counter ${name} is at ${value}, and adding ${by} would give a sum ${bound}. Nothing was changed.`;
-  return new Problem('OUT_OF_RANGE', detail, { members: { value } });
+  return new Problem('OUT_OF_RANGE', detail, { members: { value, remainingMs } });
 }

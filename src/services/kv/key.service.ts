@@ -206,7 +206,11 @@ export class KeyService {
     return this.gateway.propose(
       context,
       { command, idempotency, fence },
-      { incremented: ({ value, revision }) => ({ value, revision }), outOfRange: refuse, notAnInteger: refuse },
+      {
+        incremented: ({ value, revision, remainingMs }) => ({ value, revision, remainingMs }),
+        outOfRange: refuse,
+        notAnInteger: refuse,
+      },
     );
   }
 

@@ -56,6 +56,8 @@ export interface Written {
 export interface Incremented extends Written {
   /** The sum. */
   readonly value: number;
+  /** The remaining time to live, if the key has a TTL. From feature level 10. */
+  readonly remainingMs?: number;
 }
 
 export interface Erased {

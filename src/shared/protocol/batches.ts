@@ -9,6 +9,7 @@ export interface BatchResult {
   readonly revision?: number;
   readonly deleted?: number;
   readonly value?: number;
+  readonly remainingMs?: number;
   readonly item?: Item;
   readonly code?: string;
   readonly detail?: string;

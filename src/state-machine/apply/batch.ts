@@ -1,5 +1,5 @@
 import { ByteWriter } from '../../shared/lib/bytes.js';
-import { batchResultBytesMax, writeBatchResult } from '../commands/batch-results.js';
+import { batchResultsBytesMax, writeBatchResult } from '../commands/batch-results.js';
 import type { BatchResult } from '../commands/batch-results.js';
 import type { BatchWrite, IncrementCommand, PutCommand } from '../commands/commands.js';
 import { requiredPermissions } from '../commands/required-permissions.js';
@@ -21,7 +21,7 @@ interface CheckedWrites {
 export function applyBatch(state: State, origin: Mutation, { writes, invalid }: CheckedWrites): Result<'batch'> {
   const { auth, keyspace, locks } = state;
   const allows = auth.tokens.required ? auth.permissionsOf(origin.actor) : null;
-  const results = new ByteWriter(writes.length * batchResultBytesMax);
+  const results = new ByteWriter(batchResultsBytesMax(writes, state.level));
   for (const write of writes) {
     const mutation = keyspace.begin(origin);
     const permission =

@@ -1,5 +1,5 @@
 import type { AuthCommand } from '../commands/auth-commands.js';
-import { batchResultBytesMax } from '../commands/batch-results.js';
+import { batchResultsBytesMax } from '../commands/batch-results.js';
 import type { Command, LeaseCommand, LockCommand, RestoreCommand } from '../commands/commands.js';
 import { boundedReleasesLevel, expiryLevel } from '../commands/levels.js';
 import type { Result } from '../commands/result-handlers.js';
@@ -70,7 +70,7 @@ export function capacityRefusal(
   const { idempotency: table, quota } = state;
   const { limits } = quota;
   const entry = { key: mutation.requestKey, fingerprint };
-  const resultBytes = resultBytesMax(command);
+  const resultBytes = resultBytesMax(command, state.level);
   if (limits === null) {
     return table.hasCapacityFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
   }
@@ -105,7 +105,7 @@ export function isResultKept(state: State, command: Command, entry: IdempotencyE
 }
 
 /** Most bytes that the remembered result takes besides its numbers. */
-function resultBytesMax(command: Command): number {
+function resultBytesMax(command: Command, level: number): number {
   switch (command.kind) {
     case 'put':
     case 'increment':
@@ -123,7 +123,7 @@ function resultBytesMax(command: Command): number {
     case 'schema':
       return 0;
     case 'batch':
-      return command.writes.length * batchResultBytesMax;
+      return batchResultsBytesMax(command.writes, level);
     case 'transaction':
       return rememberedResultsBytesMax;
   }

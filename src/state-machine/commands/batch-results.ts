@@ -1,7 +1,9 @@
 import { ByteReader, MalformedBytesError } from '../../shared/lib/bytes.js';
 import type { ByteWriter } from '../../shared/lib/bytes.js';
-import type { IncrementCommand, PutCommand } from './commands.js';
+import type { BatchWrite, IncrementCommand, PutCommand } from './commands.js';
+import { incrementTtlLevel } from './levels.js';
 import type { Result, ResultOf } from './result-handlers.js';
+import { storedKindOf, writeTtl } from './stored-kind.js';
 
 /*
  * The results of a batch as they are remembered. For each write: its position u8, the kind of its result u8, then by kind
@@ -15,6 +17,8 @@ import type { Result, ResultOf } from './result-handlers.js';
  *   incremented       revision u53, value i53
  *   outOfRange        revision u53, value i53
  *   notAnInteger      revision u53
+ *
+ * `incrementedWithTtl` and `outOfRangeWithTtl` are those results with remainingMs u53 at the end.
  */
 
 /**
@@ -27,8 +31,9 @@ export type BatchResult =
   | (Pick<Result<'prefixFull'>, 'kind' | 'of' | 'max'> & { readonly prefixLength: number })
   | { readonly kind: 'forbidden'; readonly permission: number };
 
-/** Most bytes of one result. It decides whether a batch is admitted, so changing it needs a new feature level. */
-export const batchResultBytesMax = 18;
+/** Most bytes of one result, without and with `remainingMs`. */
+const resultBytesMax = 18;
+const ttlResultBytesMax = 26;
 
 /** By their bytes. Later versions only append. */
 const kinds = [
@@ -45,10 +50,21 @@ const kinds = [
   'outOfRange',
   'notAnInteger',
   'prefixFull',
+  'incrementedWithTtl',
+  'outOfRangeWithTtl',
 ] as const;
 
+/** Most bytes of all results. It decides whether a batch is admitted, so changing it needs a new feature level. */
+export function batchResultsBytesMax(writes: readonly BatchWrite[], level: number): number {
+  const incrementBytes = level >= incrementTtlLevel ? ttlResultBytesMax : resultBytesMax;
+  return writes.reduce(
+    (bytes, { command }) => bytes + (command.kind === 'increment' ? incrementBytes : resultBytesMax),
+    0,
+  );
+}
+
 export function writeBatchResult(writer: ByteWriter, position: number, result: BatchResult): void {
-  writer.u8(position).u8(kinds.indexOf(result.kind));
+  writer.u8(position).u8(kinds.indexOf(storedKindOf(result)));
   if ('revision' in result) {
     writer.u53(result.revision);
   }
@@ -68,6 +84,7 @@ export function writeBatchResult(writer: ByteWriter, position: number, result: B
   } else if ('value' in result) {
     writer.i53(result.value);
   }
+  writeTtl(writer, result);
 }
 
 /** @returns The results by the positions of their writes. @throws MalformedBytesError. */
@@ -93,6 +110,16 @@ function readResult(reader: ByteReader): BatchResult {
       return { kind, revision: reader.u53(), value: reader.i53() };
     case 'outOfRange':
       return { kind, revision: reader.u53(), operation: 0, value: reader.i53() };
+    case 'incrementedWithTtl':
+      return { kind: 'incremented', revision: reader.u53(), value: reader.i53(), remainingMs: reader.u53() };
+    case 'outOfRangeWithTtl':
+      return {
+        kind: 'outOfRange',
+        revision: reader.u53(),
+        operation: 0,
+        value: reader.i53(),
+        remainingMs: reader.u53(),
+      };
     case 'notAnInteger':
       return { kind, revision: reader.u53(), operation: 0 };
     case 'quotaExceeded':

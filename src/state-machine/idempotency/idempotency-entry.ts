@@ -25,9 +25,9 @@ export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntr
     case 'conditionFailed':
       return hasher.number(result.modRevision ?? 0).finish();
     case 'incremented':
-      return hasher.number(result.value).finish();
+      return withTtl(hasher.number(result.value), result.remainingMs).finish();
     case 'outOfRange':
-      return hasher.number(result.operation).number(result.value).finish();
+      return withTtl(hasher.number(result.operation).number(result.value), result.remainingMs).finish();
     case 'notAnInteger':
       return hasher.number(result.operation).finish();
     case 'leased':
@@ -42,4 +42,8 @@ export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntr
       return (results === null ? hasher : hasher.raw(results, 0, results.length)).finish();
     }
   }
+}
+
+function withTtl(hasher: EntryHasher, remainingMs: number | undefined): EntryHasher {
+  return remainingMs === undefined ? hasher : hasher.number(remainingMs);
 }

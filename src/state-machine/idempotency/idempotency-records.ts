@@ -1,6 +1,7 @@
 import { MalformedBytesError } from '../../shared/lib/bytes.js';
 import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
 import type { RememberedResult } from '../commands/results.js';
+import { storedKindOf, writeTtl } from '../commands/stored-kind.js';
 import { isFingerprint, isRememberedKey } from '../commands/visible-ascii.js';
 import { requireIntact } from '../tables/snapshot-records.js';
 import type { IdempotencyEntry } from './idempotency-entry.js';
@@ -17,6 +18,8 @@ import type { IdempotencyEntry } from './idempotency-entry.js';
  *   outOfRange        operation u8, value i53
  *   notAnInteger      operation u8
  *   erased            isKnown u8
+ *
+ * `incrementedWithTtl` and `outOfRangeWithTtl` are those results with remainingMs u53 at the end.
  */
 
 const kindBytes = {
@@ -30,10 +33,12 @@ const kindBytes = {
   outOfRange: 8,
   notAnInteger: 9,
   erased: 10,
+  incrementedWithTtl: 11,
+  outOfRangeWithTtl: 12,
 } as const;
 
 export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result }: IdempotencyEntry): void {
-  page.text(key).text(fingerprint).u53(untilMs).u8(kindBytes[result.kind]).u53(result.revision);
+  page.text(key).text(fingerprint).u53(untilMs).u8(kindBytes[storedKindOf(result)]).u53(result.revision);
   switch (result.kind) {
     case 'written':
       break;
@@ -74,6 +79,7 @@ export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result
       }
       break;
   }
+  writeTtl(page, result);
 }
 
 /** @param revisionMax - That of the snapshot. @throws MalformedBytesError. */
@@ -101,6 +107,10 @@ function readResult(page: ByteReader, revisionMax: number): RememberedResult {
       return { kind: 'incremented', revision, value: page.i53() };
     case kindBytes.outOfRange:
       return { kind: 'outOfRange', revision, operation: page.u8(), value: page.i53() };
+    case kindBytes.incrementedWithTtl:
+      return { kind: 'incremented', revision, value: page.i53(), remainingMs: page.u53() };
+    case kindBytes.outOfRangeWithTtl:
+      return { kind: 'outOfRange', revision, operation: page.u8(), value: page.i53(), remainingMs: page.u53() };
     case kindBytes.notAnInteger:
       return { kind: 'notAnInteger', revision, operation: page.u8() };
     case kindBytes.leased:

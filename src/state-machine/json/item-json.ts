@@ -31,3 +31,8 @@ export function lifetimeJson(lifetime: Lifetime | null): string {
   }
   return 'lease' in lifetime ? `,"lease":"${leaseText(lifetime.lease)}"` : `,"remainingMs":${lifetime.ttlMs}`;
 }
+
+/** The members of an increment's result besides its revision, each after a comma. */
+export function sumJson(sum: number, remainingMs: number | undefined): string {
+  return `,"value":${sum}${remainingMs === undefined ? '' : lifetimeJson({ ttlMs: remainingMs })}`;
+}

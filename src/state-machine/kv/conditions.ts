@@ -7,13 +7,14 @@ import type { Leases } from '../leases/leases.js';
 import type { Locks } from '../locks/locks.js';
 import { matcherOf } from './compare-values.js';
 import { resolveIncrement } from './resolve-increment.js';
+import type { SumWrite } from './resolve-increment.js';
 
 type OperationOf<Op extends Operation['op']> = Extract<Operation, { op: Op }>;
 
 /** An increment has become a put with its `sum`, unless it is refused. */
 export type TakenOperation =
   | Exclude<Operation, { op: 'txn' | 'put' | 'increment' }>
-  | (OperationOf<'put'> & { readonly sum?: number })
+  | (OperationOf<'put'> & Partial<SumWrite>)
   | (OperationOf<'increment'> & { readonly refusal: IncrementRefusal });
 
 /** A transaction after its conditions: the branch that runs, and whether it is `then`. */
@@ -28,6 +29,7 @@ interface Sources {
   readonly leases: Leases;
   readonly locks: Locks;
   readonly compared: Prefetched['compared'];
+  readonly level: number;
 }
 
 /** Whether the condition of a put or a delete holds. @param modRevision - That of the key; null if it does not exist. */

@@ -71,7 +71,7 @@ export class Kv {
 
   increment(mutation: Mutation, command: IncrementCommand): GrowthResultOf<IncrementCommand> {
     const { keyspace, leases } = this;
-    const write = resolveIncrement({ keyspace, leases }, command);
+    const write = resolveIncrement({ keyspace, leases, level: this.context.level }, command);
     if ('kind' in write) {
       return write;
     }
@@ -85,7 +85,7 @@ export class Kv {
     }
     this.noteLease(mutation, write.lifetime);
     mutation.put(write);
-    return { kind: 'incremented', revision: keyspace.revision, value: write.sum };
+    return { kind: 'incremented', revision: keyspace.revision, value: write.sum, remainingMs: write.remainingMs };
   }
 
   delete(mutation: Mutation, command: DeleteCommand): ResultOf<DeleteCommand> {
@@ -145,7 +145,8 @@ export class Kv {
 
   /** The branches that a transaction would take now. */
   decide(transaction: Transaction, { compared }: Prefetched): Decided {
-    return decide({ keyspace: this.keyspace, leases: this.leases, locks: this.locks, compared }, transaction);
+    const { keyspace, leases, locks } = this;
+    return decide({ keyspace, leases, locks, compared, level: this.context.level }, transaction);
   }
 
   /** The cost of the keys that these entries would replace. */

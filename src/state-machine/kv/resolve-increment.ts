@@ -1,4 +1,7 @@
 import { decodeText, encodeText } from '../../shared/lib/bytes.js';
+import { incrementTtlLevel } from '../commands/levels.js';
+import { shownLifetime } from '../commands/lifetimes.js';
+import type { Lifetime } from '../commands/lifetimes.js';
 import type { IncrementRefusal } from '../commands/result-handlers.js';
 import { conditionsOf } from '../commands/transactions.js';
 import type { Increment, KeyWrite, Transaction } from '../commands/transactions.js';
@@ -12,10 +15,13 @@ const integerBytesMax = 64;
 interface Sources {
   readonly keyspace: Keyspace;
   readonly leases: Leases;
+  readonly level: number;
 }
 
 export interface SumWrite extends KeyWrite {
   readonly sum: number;
+  /** What the result shows of the key's TTL. */
+  readonly remainingMs: number | undefined;
 }
 
 /**
@@ -30,8 +36,9 @@ export function resolveIncrement(
   { key, by, min, max, lifetime }: Increment,
   transaction?: Transaction,
 ): SumWrite | IncrementRefusal {
-  const { keyspace } = sources;
-  const stored = isOver(sources, key) && !isTested(key, transaction) ? undefined : keyspace.get(key);
+  const { keyspace, leases, level } = sources;
+  const left = keyspace.lifetimeOf(key);
+  const stored = isOver(leases, left) && !isTested(key, transaction) ? undefined : keyspace.get(key);
   const value = stored === undefined ? 0 : integerOf(stored);
   const { revision } = keyspace;
   if (value === null) {
@@ -40,14 +47,15 @@ export function resolveIncrement(
   // A sum that is rounded lies beyond the widest bounds.
   const sum = value + by;
   if (sum < min || sum > max) {
-    return { kind: 'outOfRange', revision, operation: 0, value };
+    const remainingMs = stored === undefined ? undefined : remainingMsOf(left, level);
+    return { kind: 'outOfRange', revision, operation: 0, value, remainingMs };
   }
-  const write = { key, value: encodeText(String(sum)), lifetime, sum };
+  const remainingMs = remainingMsOf(stored === undefined ? shownLifetime(lifetime) : left, level);
+  const write = { key, value: encodeText(String(sum)), lifetime, sum, remainingMs };
   return stored === undefined ? write : keyspace.resolveLifetime(key, { ...write, lifetime: { ifCreated: lifetime } });
 }
 
-function isOver({ keyspace, leases }: Sources, key: string): boolean {
-  const left = keyspace.lifetimeOf(key);
+function isOver(leases: Leases, left: Lifetime | null): boolean {
   return left !== null && ('lease' in left ? leases.find(left.lease) === undefined : left.ttlMs === 0);
 }
 
@@ -62,4 +70,8 @@ function integerOf({ value, isBytes }: Value): number | null {
   const text = isBytes === true || value.length > integerBytesMax ? '' : decodeText(value);
   const number = /^[ \t\r\n]*-?\d+[ \t\r\n]*$/.test(text) ? Number(text) : NaN;
   return Number.isSafeInteger(number) ? number + 0 : null;
+}
+
+function remainingMsOf(left: Lifetime | null, level: number): number | undefined {
+  return level >= incrementTtlLevel && left !== null && 'ttlMs' in left ? left.ttlMs : undefined;
 }

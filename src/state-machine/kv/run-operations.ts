@@ -5,7 +5,7 @@ import type { PutLifetime } from '../commands/lifetimes.js';
 import type { RangeItem } from '../commands/results.js';
 import { transactionReadBytesMax } from '../../shared/rules/limits.js';
 import type { Operation } from '../commands/transactions.js';
-import { itemJson, lifetimeJson } from '../json/item-json.js';
+import { itemJson, lifetimeJson, sumJson } from '../json/item-json.js';
 import type { PendingView } from '../keyspace/index.js';
 import type { Decided } from './conditions.js';
 
@@ -54,7 +54,9 @@ class Run {
     switch (operation.op) {
       case 'put':
         writes.put(operation);
-        this.add(`"revision":${writes.revision}${operation.sum === undefined ? '' : `,"value":${operation.sum}`}`);
+        this.add(
+          `"revision":${writes.revision}${operation.sum === undefined ? '' : sumJson(operation.sum, operation.remainingMs)}`,
+        );
         break;
       case 'increment':
         throw new Error('a transaction with a refused increment does not run');

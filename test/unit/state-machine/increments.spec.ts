@@ -1,7 +1,22 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
-import { decodeCommand, encodeCommand, incrementLevel, readBatchResults } from '../../../src/state-machine/index.js';
-import type { Command, CommandResult, Increment, Operation, PutLifetime } from '../../../src/state-machine/index.js';
+import {
+  decodeCommand,
+  encodeCommand,
+  incrementLevel,
+  incrementTtlLevel,
+  readBatchResults,
+} from '../../../src/state-machine/index.js';
+import type {
+  Command,
+  CommandResult,
+  Increment,
+  Operation,
+  PutLifetime,
+  Result,
+} from '../../../src/state-machine/index.js';
+import { batchResultsBytesMax } from '../../../src/state-machine/commands/batch-results.js';
+import { hashEntry } from '../../../src/state-machine/idempotency/idempotency-entry.js';
 import { keyCost } from '../../../src/state-machine/keyspace/index.js';
 import { Driver } from './driver.js';
 
@@ -31,8 +46,8 @@ function unwrapped(result: CommandResult): unknown {
 }
 
 class Store extends Driver {
-  constructor() {
-    super(incrementLevel);
+  constructor(level = incrementLevel) {
+    super(level);
   }
 
   put(text: string, lifetime?: PutLifetime, isBytes?: boolean): this {
@@ -134,6 +149,38 @@ describe.each(Object.entries(forms))('an increment %s', (_form, commandOf) => {
     expect([add(store, { by: -1 }, once), store.text()]).toEqual([first, '100']);
   });
 
+  describe.each([incrementTtlLevel - 1, incrementTtlLevel])('at level %i', (level) => {
+    const window = { lifetime: { ttlMs: 9000 } };
+
+    test.each<[string, PutLifetime | 'missing' | undefined, Partial<Increment>, string, number | undefined]>([
+      ['a key that it creates', 'missing', window, 'incremented', 9000],
+      ['a key that it does not create', 'missing', { ...window, max: 0 }, 'outOfRange', undefined],
+      ['a key with a TTL', { ttlMs: 5000 }, window, 'incremented', 3000],
+      ['a key with a TTL, at a bound', { ttlMs: 5000 }, { ...window, max: 1 }, 'outOfRange', 3000],
+      ['an expired key', { ttlMs: 2000 }, window, 'incremented', 9000],
+      ['an expired key, at a bound', { ttlMs: 2000 }, { max: 0 }, 'outOfRange', undefined],
+      ['a permanent key', undefined, window, 'incremented', undefined],
+      ['a key with a lease', { lease: 7 }, window, 'incremented', undefined],
+    ])(
+      'shows the TTL of %s only from level 10, also to its retry after a snapshot',
+      (_name, lifetime, more, kind, ms) => {
+        const store = new Store(level);
+        store.apply({ kind: 'lease', step: 'grant', id: 7, ttlMs: 60_000 });
+        if (lifetime !== 'missing') {
+          store.put('1', lifetime);
+        }
+        store.timeMs = 2000;
+        const first = add(store, more, once) as { readonly kind: string; readonly remainingMs?: number };
+        expect([first.kind, first.remainingMs]).toEqual([kind, level < incrementTtlLevel ? undefined : ms]);
+        const checksum = store.store.checksum();
+        store.store = store.reloaded();
+        expect(store.store.checksum()).toBe(checksum);
+        store.timeMs = 2500;
+        expect(add(store, more, once)).toEqual(first);
+      },
+    );
+  });
+
   test('counts towards the quota as a put does', () => {
     const store = new Store().put('8');
     const storeBytes = keyCost(1, 1, false);
@@ -151,6 +198,28 @@ describe.each(Object.entries(forms))('an increment %s', (_form, commandOf) => {
     expect(decodeCommand(encodeCommand({ idempotency: null, command })).command).toEqual(command);
   });
 });
+
+test.each<Result<'incremented' | 'outOfRange'>>([
+  { kind: 'incremented', revision: 1, value: 1 },
+  { kind: 'outOfRange', revision: 1, operation: 0, value: 1 },
+])('the checksum covers the TTL of a remembered $kind', (result) => {
+  const hashOf = (remainingMs?: number) =>
+    hashEntry({ key: 'k', fingerprint: 'f', untilMs: 1, result: { ...result, remainingMs } });
+  expect(new Set([undefined, 0, 1].map((ms) => JSON.stringify(hashOf(ms)))).size).toBe(3);
+});
+
+test.each([incrementTtlLevel - 1, incrementTtlLevel])(
+  'at level %i, a batch reserves what its increments need',
+  (level) => {
+    const writes = [
+      { position: 0, command: { kind: 'increment', ...increment({ lifetime: { ttlMs: 1000 } }) } },
+    ] as const;
+    expect(new Store(level).apply({ kind: 'batch', writes })).toHaveProperty(
+      'results.length',
+      batchResultsBytesMax(writes, level),
+    );
+  },
+);
 
 test('a refused increment aborts its transaction, and a retry learns which one it was', () => {
   const store = new Store();

@@ -18,7 +18,11 @@ const raftctl = (command: string) => endOf(startIn(tmpdir(), command.split(' '),
 
 it('prints the sum, and exits with 4 at a bound', async () => {
   expect(await raftctl('increment n --by -2 --ttl 1h')).toEqual({ code: 0, out: '-2\n', errors: '' });
-  expect(JSON.parse((await raftctl('increment n -o json')).out)).toEqual({ value: -1, revision: 2 });
+  expect(JSON.parse((await raftctl('increment n -o json')).out)).toEqual({
+    value: -1,
+    revision: 2,
+    remainingMs: expect.any(Number),
+  });
   expect(await raftctl('increment n --max -1')).toMatchObject({
     code: 4,
     out: '',

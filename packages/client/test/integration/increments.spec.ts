@@ -40,13 +40,17 @@ test('concurrent increments travel in batches, keep their order, and count once 
   losesResponseTo = ({ body }) => typeof body === 'string' && body.includes('"increment"');
   const results = await times(300, () => client.increment('n', { by: 2 }));
   expect(results.map(({ value }) => value)).toEqual(results.map((_, index) => 2 * index + 2));
-  expect(results[299]).toEqual({ value: 600, revision: 301 });
+  expect(results[299]).toStrictEqual({ value: 600, revision: 301 });
   expect(sent.length).toBeLessThan(10);
 });
 
 test.each(['n', 'a//b', '..'])('an increment of %s counts once if its response is lost', async (key) => {
   losesResponseTo = () => true;
-  expect(await client.increment(key, { by: -3, ttl: '1h' })).toEqual({ value: -3, revision: 2 });
+  expect(await client.increment(key, { by: -3, ttl: '1h' })).toEqual({
+    value: -3,
+    revision: 2,
+    remainingMs: 3_600_000,
+  });
   expect(await client.getItem(key)).toMatchObject({ version: 1, remainingMs: expect.any(Number) });
 });
 
@@ -69,6 +73,12 @@ test('a bound refuses single calls of a batch, with the current value', async ()
   const results = await times(5, () => client.increment('n', { max: 3 }).catch((error: unknown) => error));
   const refused = { code: 'OUT_OF_RANGE', mayHaveHappened: false, details: { value: 3 } };
   expect(results).toMatchObject([{ value: 1 }, { value: 2 }, { value: 3 }, refused, refused]);
+});
+
+test('the calls of a batch get the remaining TTL, also the refused ones', async () => {
+  const results = await times(5, () => client.increment('n', { max: 3, ttl: '1h' }).catch((error: unknown) => error));
+  const left = { remainingMs: expect.closeTo(3_600_000, -6) };
+  expect(results).toMatchObject([left, left, left, { details: left }, { details: left }]);
 });
 
 test('a namespace applies to increments, also in transactions and under a lock', async () => {

@@ -1,7 +1,7 @@
 import { problemStatuses } from '../../../shared/protocol/problems.js';
 import type { WriteOutcome } from '../../../services/kv/batch.service.js';
 import type { ReadOutcome } from '../../../services/kv/key.service.js';
-import { itemJson, lifetimeJson, jsonLength } from '../../../state-machine/index.js';
+import { itemJson, lifetimeJson, jsonLength, sumJson } from '../../../state-machine/index.js';
 import type { BatchWrite } from '../../../state-machine/index.js';
 import { HttpResponse, joinBody, lengthOf, Problem } from '../../index.js';
 import type { BodyText } from '../../index.js';
@@ -73,7 +73,7 @@ function writeJson({ command }: BatchWrite, outcome: WriteOutcome): string {
     case 'written':
       return `{"status":200,"revision":${outcome.revision}}`;
     case 'incremented':
-      return `{"status":200,"revision":${outcome.revision},"value":${outcome.value}}`;
+      return `{"status":200,"revision":${outcome.revision}${sumJson(outcome.value, outcome.remainingMs)}}`;
     case 'deleted':
       return `{"status":200,"revision":${outcome.revision},"deleted":${outcome.deleted}}`;
     case 'conditionFailed':

@@ -15,7 +15,7 @@ import {
   schemaRef,
 } from '../../index.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
-import { incrementDescription, incrementFields } from './increment.api-docs.js';
+import { incrementDescription, incrementFields, incrementRemainingMs } from './increment.api-docs.js';
 import { writeProblems } from './key.api-docs.js';
 import { itemSchema, lifetimeFields, operationKey as key } from './key.dto.js';
 
@@ -71,6 +71,7 @@ const resultSchema = z
       .int()
       .optional()
       .meta({ description: 'Of an `increment`: the sum, or the current value with `OUT_OF_RANGE`.' }),
+    remainingMs: incrementRemainingMs,
     code: z.string().optional().meta({ description: 'Of an error, as in a `Problem`.' }),
     detail: z.string().optional(),
     ...problemSchema.pick({ rule: true, violation: true, holder: true, usedBytes: true, limitBytes: true }).shape,

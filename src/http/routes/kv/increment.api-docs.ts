@@ -29,8 +29,12 @@ export const incrementFields = {
 
 export const incrementProblems: readonly ProblemCode[] = ['OUT_OF_RANGE', 'NOT_AN_INTEGER'];
 
+export const incrementRemainingMs: z.ZodOptional<z.ZodInt> = z.int().min(0).optional().meta({
+  description: 'Of an increment, from feature level 10: the remaining time to live, if the key has a `ttl`.',
+});
+
 export const incrementedSchema = z
-  .object({ value: z.int().meta({ description: 'The sum.' }), revision })
+  .object({ value: z.int().meta({ description: 'The sum.' }), revision, remainingMs: incrementRemainingMs })
   .meta({ id: 'IncrementResult', examples: [{ value: 47, revision: 42 }] });
 
 /** `POST /increment/{path}`. */
@@ -40,7 +44,7 @@ export function ApiIncrement(): MethodDecorator {
       summary: 'Increment a key',
       description:
         `${incrementDescription} The bounds are included, and are at most ±(2^53 − 1). A sum is never rounded or clamped, ` +
-        'and `OUT_OF_RANGE` has the current `value`.\n\n' +
+        'and `OUT_OF_RANGE` has the current `value` and `remainingMs`.\n\n' +
         'A key whose TTL or lease has ended counts as missing, even if the store has not deleted it yet. The increment ' +
         'then overwrites it, so watchers see no deletion, and its `version` keeps rising. The exception is a ' +
         'transaction with a condition on that key: it adds to the value that it has tested.',

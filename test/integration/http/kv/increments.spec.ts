@@ -65,6 +65,15 @@ describe.each<[string, (members?: Members, token?: string) => Promise<Body>]>([
     expect(await stored()).toMatchObject({ value: 5, version: 1, remainingMs: expect.any(Number) });
   });
 
+  test('returns the remaining TTL, also when it is out of range', async () => {
+    const remainingMs = expect.closeTo(3_600_000, -6);
+    expect([await add({ ttl: '1h' }), await add({ ttl: '9h' }), await add({ max: 2 })]).toMatchObject([
+      { value: 1, remainingMs: 3_600_000 },
+      { value: 2, remainingMs },
+      { code: 'OUT_OF_RANGE', remainingMs },
+    ]);
+  });
+
   test.each<[Members, string]>([
     [{ by: 1.5 }, 'by must be an integer'],
     [{ by: 2 ** 53 }, 'by must be an integer'],

@@ -84,7 +84,7 @@ test.each<[number, string, Sent?]>([
   [400, 'GET /key?timeout=1m&timeout=1m'],
   [404, 'GET /key/?key=..'],
   [405, 'PATCH /key/a'],
-  [200, 'POST /increment/count?by=5'],
+  [200, 'POST /increment/count?by=5&ttl=1h'],
   [409, 'POST /increment/count?max=5'],
   [400, 'POST /increment/count?by=0.5'],
   [405, 'GET /increment/count'],
