@@ -1,5 +1,5 @@
 import { checkOptions, requireText } from '../check-options.js';
-import { durationMs } from '../duration.js';
+import { durationMs, ttlMsMax, ttlMsMin } from '../duration.js';
 import type { JsonFormat } from '../json-format.js';
 import type { LoopOption } from '../lifetime/background-loop.js';
 import type { HeldLock } from '../locking/lock.js';
@@ -75,10 +75,6 @@ const optionNames = [
   ...['ttl', 'value', 'disabled', 'signal', 'onError'],
 ] as const;
 
-/** The limits of the nodes. A job retries every refusal, so it would never report these at startup. */
-const ttlMsMin = 1000;
-const ttlMsMax = 365 * 86_400_000;
-
 /** @throws TypeError that names the job and the cause. */
 export function rulesOf(
   name: string,
@@ -106,6 +102,7 @@ export function rulesOf(
 
 function requireTtl(ttl: string | undefined): void {
   const ttlMs = ttl === undefined ? ttlMsMin : durationMs('ttl', ttl);
+  // A job retries every refusal of the nodes, so it would never report this one at startup.
   if (ttlMs < ttlMsMin || ttlMs > ttlMsMax) {
     throw new TypeError('ttl must be between 1s and 365d.');
   }

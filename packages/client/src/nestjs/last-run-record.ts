@@ -1,5 +1,6 @@
 import type { Item, Lock } from '../../../../src/shared/protocol/answers.js';
 import type { RaftdbClient } from '../client.js';
+import { ttlMsMax, ttlMsMin } from '../duration.js';
 import { hasCode } from '../errors.js';
 import { lossError } from '../locking/held-lease.js';
 import type { HeldLock } from '../locking/lock.js';
@@ -17,10 +18,6 @@ export const coveredPart = 0.9;
 
 /** A record is retained for one more period, and at least this many milliseconds, so that delayed calls find it. */
 const retentionMsMin = 600_000;
-
-/** The store's limits for a TTL, in milliseconds. */
-const ttlMsMin = 1000;
-const ttlMsMax = 365 * 24 * 3_600_000;
 
 interface RunRecord {
   /** Start of the period, in ISO 8601. */
