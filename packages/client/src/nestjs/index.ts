@@ -20,4 +20,5 @@ export type { RaftdbModuleOptions } from './raftdb.module.js';
 export { serviceInstance } from './service-instance.js';
 export type { ListenAddress, ServiceInstanceOptions } from './service-instance.js';
 export { storedConfig } from './config/stored-config.js';
+export { RaftdbThrottlerStorage } from './throttler-storage.js';
 export { attachClient } from './wrap-method.js';

@@ -36,6 +36,14 @@ it('is one package without scripts or dependencies', async () => {
   expect(await readFile(join(folder, 'node_modules/raftdb-client/dist/licences.txt'), 'utf8')).toMatch(/^croner /m);
 });
 
+it('needs @nestjs/throttler neither in its code nor in its types', async () => {
+  const dist = join(folder, 'node_modules/raftdb-client/dist');
+  const files = (await readdir(dist, { recursive: true })).filter((name) => /nestjs.*\.m?[jt]s$/.test(name));
+  const texts = await Promise.all(files.map((name) => readFile(join(dist, name), 'utf8')));
+  expect(files).toContain('types/packages/client/src/nestjs/throttler-storage.d.ts');
+  expect(files.filter((_, index) => /['"]@nestjs\/throttler/.test(texts[index] ?? ''))).toEqual([]);
+});
+
 it('runs the first program of its README', async () => {
   const readme = await readFile(join(source, 'README.md'), 'utf8');
   const [, program = ''] = /```js\n(.*?)```/s.exec(readme) ?? [];
