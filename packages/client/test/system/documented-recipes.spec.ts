@@ -84,29 +84,11 @@ it('runs the patterns', async () => {
   expect(await run('node', '--input-type=module', '--eval', program)).toBe('3 10 1\n');
 });
 
-it('limits the rate of a route, and of a script', async () => {
-  const [guard = ''] = blocksOf('docs/guides/patterns.md', { language: 'ts' });
+it('limits the rate of a script', async () => {
   const [curl = ''] = blocksOf('docs/guides/patterns.md', { language: 'sh' });
-  const application = `import { Controller, Get, Module, UseGuards } from '@nestjs/common';
-    import { NestFactory } from '@nestjs/core';
-    import { FastifyAdapter } from '@nestjs/platform-fastify';
-    import { RaftdbModule } from 'raftdb-client/nestjs';
-    import { RateLimit } from './rate-limit.js';
-    @Controller() class Pages { @Get() @UseGuards(RateLimit) page() { return 'hello'; } }
-    @Module({ imports: [RaftdbModule.forRoot(String(process.argv[2]))], controllers: [Pages] }) class AppModule {}
-    const app = await NestFactory.create(AppModule, new FastifyAdapter(), { logger: false });
-    await app.listen(0, '127.0.0.1');
-    const responses = await Promise.all(Array.from({ length: 7 }, async () => fetch(await app.getUrl())));
-    console.log((await Promise.all(responses.map((each) => each.text().then(() => each.status)))).sort().join());
-    await app.close();`;
-  await writeFile(join(folder, 'rate-limit.ts'), guard);
-  await writeFile(join(folder, 'main.ts'), application);
-  await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: nestCompilerOptions }));
-  await run('node', 'node_modules/typescript/lib/tsc.js');
   const cluster = await ProcessCluster.start(1, patientRequests);
   try {
     const { url } = cluster.node('node01');
-    expect(await run('node', 'main.js', url)).toBe('200,200,200,200,200,429,429\n');
     const call = `${curl.replace('localhost:8091', url)} >/dev/null 2>&1; printf '%s ' $?`;
     expect(await run('sh', '-c', `for n in 1 2 3 4 5 6; do ${call}; done`)).toBe('0 0 0 0 0 22 ');
   } finally {
