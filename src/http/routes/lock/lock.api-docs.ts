@@ -21,7 +21,8 @@ import {
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
 import { writtenSchema } from '../shared/common.dto.js';
-import { lockBodySchema, lockSchema, shownLockSchema } from './lock.dto.js';
+import { holderSchema } from '../shared/holder.dto.js';
+import { lockBodySchema, lockSchema } from './lock.dto.js';
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_KEY'];
 const writeProblems: readonly ProblemCode[] = [...leaseWriteProblems, 'INVALID_KEY', 'LOCK_LOST'];
@@ -66,7 +67,7 @@ export function ApiShowLock(): MethodDecorator {
       { type: 'boolean' },
     ),
     ApiReadLevel(),
-    ApiJsonResponse('The holder.', shownLockSchema),
+    ApiJsonResponse('The holder.', holderSchema),
     ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT', 'NOT_LOCKED']),
   );
 }

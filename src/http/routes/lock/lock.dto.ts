@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { listedWaitersMax } from '../../../services/lock/lock-list.service.js';
-import { fence, holderSchema, revision } from '../shared/common.dto.js';
+import { fence, revision } from '../shared/common.dto.js';
+import { lockStatusSchema } from '../shared/holder.dto.js';
 
 /** Describes what lock-body.ts parses. */
 export const lockBodySchema = z
@@ -24,18 +24,6 @@ export const lockSchema = z
     examples: [{ name: 'locks/report', fence: 57, lease: '04f1c09a77b3e2', ttlMs: 30_000, waitedMs: 3 }],
   });
 
-const lockStatusSchema = z
-  .object({
-    ...holderSchema.shape,
-    lease: z.string().meta({ description: "The holder's lease." }),
-    ttlMs: z.int(),
-    remainingMs: z.int().meta({ description: 'Time until the lease expires unless it is renewed.' }),
-    heldMs: z.int().nullable().meta({ description: 'Time since the lock was acquired. Null if unknown.' }),
-    token: z.string().nullable().meta({ description: 'Name of the token that owns the lease, if any.' }),
-    waiters: z.int().min(0).meta({ description: 'Number of requests that wait for the lock, on all nodes.' }),
-  })
-  .meta({ id: 'LockStatus' });
-
 export const lockPageSchema = z
   .object({
     locks: z.array(lockStatusSchema),
@@ -43,21 +31,3 @@ export const lockPageSchema = z
     revision,
   })
   .meta({ id: 'LockPage' });
-
-const waiterSchema = z.object({
-  token: z.string().nullable().meta({ description: 'Name of the token of the request, if any.' }),
-  value: z.unknown(),
-});
-
-/** The holder, to which `waiters=true` adds the other fields. */
-export const shownLockSchema = z
-  .object({
-    ...lockStatusSchema.partial().shape,
-    ...holderSchema.shape,
-    queue: z
-      .array(waiterSchema)
-      .max(listedWaitersMax)
-      .optional()
-      .meta({ description: 'The first waiters, in the order in which they get the lock.' }),
-  })
-  .meta({ id: 'ShownLock', examples: holderSchema.meta()?.examples });

@@ -29,7 +29,3 @@ export const deletedSchema = z
 export const fence = z
   .int()
   .meta({ description: 'Fencing token. It increases with each holder. Send it with every write under the lock.' });
-
-export const holderSchema = z
-  .object({ name: z.string(), fence, value: z.unknown() })
-  .meta({ id: 'LockHolder', examples: [{ name: 'locks/report', fence: 57, value: 'host-7' }] });

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { deleteReason, encoding, holderSchema, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
+import { deleteReason, encoding, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
+import { holderSchema } from '../shared/holder.dto.js';
 
 const previous = {
   previous: jsonValue.optional().meta({ description: 'With `previous`: the previous value, or null for a new key.' }),
