@@ -31,7 +31,7 @@ Flags are shown with their defaults.
              --postgres gives the nodes of each build a Postgres server, whose processor time is not counted
   cost       CPU time and allocations per call, beside the builds in --from FOLDER,FOLDER; shows about 3 %; needs Linux and taskset
              --only puts1,gets1,puts64,gets256 (also puts256,locks1) --seconds 20 --warm-up 20 (both per workload); --node PROGRAM
-             --encrypted gives this build a key
+             --encrypted gives this build a key, and --limits 0 that many limits of prefixes
   lone       one call at a time, with the CPU time of each main thread: cold and warm writes beside a minimal replicated store (the floor),
              locks and watches beside npm etcd3, and idle nodes; --from FOLDER,FOLDER adds builds
              --only writes,lock,watch,idle --warm-after 10000 --calls 1000 --seconds 10

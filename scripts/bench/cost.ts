@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { at } from '../../src/shared/lib/assert.js';
 import { command, readNames, UsageError } from './command.js';
 import type { Findings } from './command.js';
 import type { Series } from './compare/client-program.js';
@@ -29,7 +30,7 @@ const blocks = {
 
 type Workload = keyof typeof blocks;
 
-const COST_RATIOS_MAX = { plain: 1.03, encrypted: 1.12 };
+const COST_RATIOS_MAX = { plain: 1.03, limited: 1.05, encrypted: 1.12 };
 const ALLOCATION_BLOCKS = 20;
 
 const defaults = {
@@ -39,6 +40,7 @@ const defaults = {
   'warm-up': 20,
   node: process.execPath,
   encrypted: false,
+  limits: 0,
 };
 
 /** What a call costs in this build and in others. They share one core and take turns at equal work, so that all meet the same noise. */
@@ -57,6 +59,7 @@ export const cost = command(defaults, (flags) => {
   const shape = { env: allocations.env, node: flags.node, flags: ['--election-timeout-ms', '3000'] };
   const ownEnv = flags.encrypted ? newKeyFile() : {};
   return withSubjects({ from: flags.from, beside: [], ownEnv, ...shape }, async (subjects) => {
+    await limitPrefixes(at(subjects, 0), flags.limits);
     await warmUp(subjects, workloads, flags['warm-up']);
     for (const pid of [process.pid, ...subjects.flatMap(({ pids, system }) => [pids.client, ...system.pids])]) {
       execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', core, String(pid)]);
@@ -66,9 +69,18 @@ export const cost = command(defaults, (flags) => {
       console.log(`${workload} ...`);
       costs.set(workload, await measure(subjects, blocks[workload], flags.seconds, allocations));
     }
-    return findingsOf(costs, COST_RATIOS_MAX[flags.encrypted ? 'encrypted' : 'plain']);
+    return findingsOf(costs, COST_RATIOS_MAX[flags.encrypted ? 'encrypted' : flags.limits > 0 ? 'limited' : 'plain']);
   });
 });
+
+/** The limits are nested, so that up to three of 100 cover each key. None is reached. */
+async function limitPrefixes({ url }: Subject, count: number): Promise<void> {
+  const body = JSON.stringify({ maxBytes: 2 ** 30, maxKeys: 2 * keyCount });
+  for (let number = 0; number < count; number += 1) {
+    const response = await fetch(`${url}/limit?prefix=series/${number || ''}`, { method: 'PUT', body });
+    assert(response.ok, await response.text());
+  }
+}
 
 /** Stores the keys, and gives each build the same calls, so that V8 has compiled as much of each. @param seconds - Per workload. */
 async function warmUp(subjects: readonly Subject[], workloads: readonly Workload[], seconds: number): Promise<void> {
@@ -96,7 +108,7 @@ async function measure(
   const costs: Cost[] = [];
   for (const [index, { name, program, url, pids, system }] of subjects.entries()) {
     const bytes = await allocations.during(Object.values(pids), () => program.runSeries(url, series));
-    const perCall = Object.keys(pids).map((role, at) => [role, (bytes[at] ?? NaN) / series.calls] as const);
+    const perCall = Object.keys(pids).map((role, place) => [role, (bytes[place] ?? NaN) / series.calls] as const);
     costs.push({ name, cpu: samples[index] ?? [], allocatedBytes: Object.fromEntries(perCall) });
     if ((await system.urls())[0] !== url) {
       throw new Error(`the leader of ${name} has changed: repeat the run`);
