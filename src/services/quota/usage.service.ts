@@ -4,12 +4,18 @@ import type { UsageReport } from '../../shared/protocol/usage.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { Rule, UsageScope } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
+import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { FolderRanking } from './folder-ranking.js';
 
 const local: Freshness = { consistency: 'stale', minRevision: 0 };
+
+const tooManyKeys = new Problem(
+  'TIMEOUT',
+  'The keys could not be counted in time. Use a longer prefix or a longer timeout.',
+);
 
 export interface UsageOptions {
   readonly prefix: string;
@@ -43,7 +49,9 @@ export class UsageService {
         return next;
       };
       do {
-        after = await this.barrier.scan(context, local, countPage);
+        after = await this.barrier.scan(context, local, countPage).catch((error: unknown) => {
+          throw after !== null && context.deadline.timeoutMs <= 1 ? tooManyKeys : error;
+        });
       } while (after !== null);
     }
     return { prefix, ...ranking.result(), partial: parts !== null };

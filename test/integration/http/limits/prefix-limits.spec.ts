@@ -1,4 +1,6 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { Scheduler } from '../../../../src/consensus/ports/scheduler.port.js';
+import { ReadBarrier } from '../../../../src/services/gateway/read-barrier.js';
 import { Random } from '../../../../src/shared/lib/random.js';
 import { limitLevel } from '../../../../src/state-machine/index.js';
 import type { Rule } from '../../../../src/state-machine/index.js';
@@ -146,6 +148,19 @@ test('the usage equals a recount, for large and small folders beyond one page', 
       partial: false,
     });
   }
+});
+
+test('a count that outlasts its timeout says so', async () => {
+  await write(Array.from({ length: 20_000 }, (_, index) => String(index)));
+  const barrier = node.http.app.get(ReadBarrier);
+  const scan = barrier.scan.bind(barrier);
+  jest.spyOn(barrier, 'scan').mockImplementationOnce(async (context, ...rest) => {
+    const next = await scan(context, ...rest);
+    jest.spyOn(context.deadline, 'timeoutMs', 'get').mockReturnValue(1);
+    jest.spyOn(node.http.app.get(Scheduler), 'tryRun').mockReturnValue(false);
+    return next;
+  });
+  expect(await send('GET /usage')).toMatchObject({ code: 'TIMEOUT', detail: expect.stringContaining('longer prefix') });
 });
 
 test('the usage counts only what the token may read', async () => {
