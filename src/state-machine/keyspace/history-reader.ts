@@ -1,13 +1,13 @@
 import type { DeletionReason, KeyChange, KeyChanges, RangeRequest, StoredValue } from '../commands/results.js';
 import { jsonLength } from '../json/value-json.js';
 import { deletionReasonOf, isDeletion, keyAt, kindAt, readChange, revisionAt } from './history/change-format.js';
-import type { ChangeHead } from './history/change-format.js';
 import type { ChangeAddress, Place } from './history/change-memory.js';
 import type { History } from './history/history.js';
 import { rangeOf } from './key-view.js';
 import { PastView } from './past-view.js';
 import { toOrderedForm } from './records/key-order.js';
 import { isForGood } from './records/key-record.js';
+import type { Authorship } from './records/stamps.js';
 import type { VersionedMap } from './records/versioned-map.js';
 import type { VersionTable } from './versions/version-table.js';
 import { toKeyChange } from './versions/version.js';
@@ -75,13 +75,13 @@ export class HistoryReader {
     return slot === undefined ? this.history.deletionOf(form) : this.history.newestOf(slot);
   }
 
-  /** When and by whom an existing key was changed in `revision`; null if the history does not have that change. */
-  originOf(key: string, revision: number): ChangeHead | null {
+  /** When and by whom an existing key was changed in `revision`; null if neither the history nor its stamp says so. */
+  originOf(key: string, revision: number): Authorship | null {
     const { keys, history } = this;
     const slot = keys.slotOf(toOrderedForm(key));
     const newest = slot === undefined ? 0 : history.newestOf(slot);
     const change = newest === 0 ? null : history.read(history.firstAfter(revision - 1, newest));
-    return change?.revision === revision ? change : null;
+    return change?.revision === revision ? change : keys.authorshipOf(key, revision);
   }
 
   /**
@@ -172,8 +172,15 @@ export class HistoryReader {
       address = history.previousOf(address);
     }
     if (stored !== null && (before === null || stored.modRevision < before)) {
-      // The history has dropped the change itself, but still has the value that it wrote.
-      yield { revision: stored.modRevision, stored, reason: null, timeMs: null, tokenName: '' };
+      yield this.droppedChange(key, stored);
     }
+  }
+
+  /** The change that wrote a value, after the history has dropped it. Only the present value has a stamp. */
+  private droppedChange(key: string, stored: StoredValue): KeyChange {
+    const revision = stored.modRevision;
+    const by = this.keys.authorshipOf(key, revision);
+    const timeMs = by === null ? null : this.history.wallClockOffsets.timeOfDay({ revision, timeMs: by.timeMs });
+    return { revision, stored, reason: null, timeMs, tokenName: by?.tokenName ?? '' };
   }
 }

@@ -4,9 +4,11 @@ import { recordCost } from './records/key-cost.js';
 import { toOrderedForm } from './records/key-order.js';
 import type { RecordReader } from './records/key-record.js';
 import { hashReadRecord } from './records/record-hash.js';
+import { noStamp } from './records/stamps.js';
+import type { Stamp } from './records/stamps.js';
 import { VersionedMap } from './records/versioned-map.js';
 
-/** Keeps only the number, the cost and the checksum of the keys that are loaded from a snapshot. */
+/** Keeps only the number, the cost, the authors and the checksum of the keys that are loaded from a snapshot. */
 export class KeyDigest extends VersionedMap {
   private readonly digest = new Checksum();
   private appended = 0;
@@ -25,11 +27,11 @@ export class KeyDigest extends VersionedMap {
     return this.digest.value();
   }
 
-  override appendRead(record: RecordReader): boolean {
+  override appendRead(record: RecordReader, stamp: Stamp = noStamp): boolean {
     const form = toOrderedForm(record.key);
     const isInOrder = form > this.lastForm;
     this.lastForm = form;
-    this.digest.add(hashReadRecord(form, record));
+    this.digest.add(this.stamps.toggleIn(hashReadRecord(form, record), stamp));
     this.appended += 1;
     this.cost += recordCost(record);
     return isInOrder;

@@ -1,22 +1,25 @@
 import type { ByteReader, ByteWriter } from '../../shared/lib/bytes.js';
-import { historyLevel, keyEraseLevel, versionsLevel } from '../commands/levels.js';
+import { historyLevel, keyEraseLevel, stampLevel, versionsLevel } from '../commands/levels.js';
+import type { LogContext } from '../tables/log-context.js';
 import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { changeAt, readChange } from './history/change-format.js';
 import type { Place } from './history/change-memory.js';
 import { readErasedKey } from './history/erased-keys.js';
 import type { FrozenHistory } from './history/history.js';
+import type { ClockSegment } from './history/wall-clock-offsets.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
 import { toOrderedForm } from './records/key-order.js';
 import { RecordReader } from './records/key-record.js';
 import { hashRecord } from './records/record-hash.js';
 import type { FrozenKeys } from './records/versioned-map.js';
+import { stampedKeyRecords, StampReader } from './stamped-keys.js';
 import { readVersion } from './versions/version.js';
 
 /*
  * The records of the keyspace in a snapshot:
  *
- *   key       see key-record.ts; in byte order
+ *   key       see key-record.ts, and from `stampLevel` on stamped-keys.ts; in byte order
  *   history   bytesMax u53, oldest revision u53, number of changes u53, number of clocks u32, and for each sinceRevision u53 and
  *             epochMs u53
  *   change    see change-format.ts; oldest first
@@ -36,14 +39,16 @@ export interface FrozenKeyspace {
   readonly release: () => void;
 }
 
-export function freezeKeyspace(
-  keys: FrozenKeys,
-  history: FrozenHistory | null,
-  versions: SnapshotRecords,
-): FrozenKeyspace {
+interface FrozenParts {
+  readonly keys: FrozenKeys;
+  readonly history: FrozenHistory | null;
+  readonly versions: SnapshotRecords;
+}
+
+export function freezeKeyspace({ level }: LogContext, { keys, history, versions }: FrozenParts): FrozenKeyspace {
   return {
     keyCount: keys.keyCount,
-    keys: keyRecords(keys),
+    keys: level >= stampLevel ? stampedKeyRecords(keys) : keyRecords(keys),
     history: { items: history === null ? [] : [history], write: writeHistory },
     changes: { items: history?.changes ?? [], write: writeChange },
     erasedKeys: history?.erased ?? { items: [], write: () => undefined },
@@ -63,6 +68,7 @@ export function keyRecords(keys: FrozenKeys): SnapshotRecords<Uint8Array> {
 export class KeyspaceLoader {
   /** The number of changes that the history announced, and the revision of the latest one read. Null before the history. */
   private progress: { readonly count: number; revision: number } | null = null;
+  private readonly stamps: StampReader | null;
 
   /** @param header - What the header of the snapshot says. */
   constructor(
@@ -70,6 +76,7 @@ export class KeyspaceLoader {
     private readonly header: { readonly level: number; readonly revision: number; readonly keyCount: number },
   ) {
     parts.revision = header.revision;
+    this.stamps = header.level >= stampLevel ? new StampReader(parts.records.stamps) : null;
   }
 
   get hasAllKeys(): boolean {
@@ -80,8 +87,9 @@ export class KeyspaceLoader {
     const reader = new RecordReader(page, this.header);
     do {
       requireIntact(!this.hasAllKeys, 'there is a key too many');
+      const stamp = this.stamps?.next(reader);
       reader.next();
-      requireIntact(this.parts.records.appendRead(reader), 'keys are not in order');
+      requireIntact(this.parts.records.appendRead(reader, stamp), 'keys are not in order');
     } while (!reader.isAtEnd);
   }
 
@@ -93,9 +101,11 @@ export class KeyspaceLoader {
     history.bytesMax = bytesMax;
     requireIntact(history.oldest <= this.header.revision, 'the history is of the future');
     this.progress = { count: page.u53(), revision: history.oldest };
+    const segments: ClockSegment[] = [];
     for (let clocks = page.u32(); clocks > 0; clocks -= 1) {
-      history.wallClockOffsets.set({ sinceRevision: page.u53(), epochMs: page.u53() });
+      segments.push({ sinceRevision: page.u53(), epochMs: page.u53() });
     }
+    history.wallClockOffsets.load(segments);
   }
 
   loadChanges(page: Uint8Array): void {

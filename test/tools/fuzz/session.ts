@@ -208,7 +208,7 @@ function contentOf({ statusCode, rawPayload }: Response): string {
   return `${statusCode} ${rawPayload.toString('latin1').replace(/"requestId": ?"[^"]*"/, '')}`;
 }
 
-/** A lock from a snapshot has a null `heldMs` once its grant has left the history. Any other age must match. */
+/** An unstamped lock from a snapshot has a null `heldMs` once its grant has left the history. Any other age must match. */
 function withUnknownAges(content: string, reloaded: string): string {
   const age = /(?<="heldMs": ?)\w+/g;
   const reloadedAges = [...(reloaded.match(age) ?? [])];

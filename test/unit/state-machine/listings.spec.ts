@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { decodeText, encodeText } from '../../../src/shared/lib/bytes.js';
+import { stampLevel } from '../../../src/state-machine/commands/levels.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
 import { toOrderedForm } from '../../../src/state-machine/keyspace/records/key-order.js';
@@ -15,9 +16,9 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-function newStore(): KeyValueStore {
+function newStore(level = levelMax): KeyValueStore {
   const store = new KeyValueStore();
-  apply(store, { kind: 'level', level: levelMax, revisionBump: 0 });
+  apply(store, { kind: 'level', level, revisionBump: 0 });
   return store;
 }
 
@@ -199,14 +200,17 @@ describe('a lock listing', () => {
     return copy;
   }
 
-  test('knows when a lock was granted, unless it came from a snapshot without that history', () => {
-    const store = newStore();
+  test.each([
+    [stampLevel - 1, null],
+    [stampLevel, 700],
+  ])('knows when a lock was granted; at level %d, a snapshot without that history says %s', (level, grantedMs) => {
+    const store = newStore(level);
     apply(store, acquire(1), 700);
     apply(store, acquire(1), 900);
     expect(locksOf(restored(store))).toMatchObject([{ grantedMs: 700 }]);
     apply(store, { kind: 'history', bytesMax: 0, sinceRevision: 0, epochMs: 0 });
     expect(locksOf(store)).toMatchObject([{ grantedMs: 700 }]);
-    expect(locksOf(restored(store))).toMatchObject([{ grantedMs: null }]);
+    expect(locksOf(restored(store))).toMatchObject([{ grantedMs }]);
   });
 
   test('follows a handover, and omits stale waiters and expired holders', () => {

@@ -1,7 +1,9 @@
+import { stampLevel } from '../../commands/levels.js';
+import type { LogContext } from '../../tables/log-context.js';
 import type { EntryHasher } from '../../tables/state-checksum.js';
 
 /** Maximum number of segments, so that frequent leader changes cannot fill the memory. */
-const segmentsMax = 1000;
+const segmentsMax = { forHistory: 1000, forStamps: 10_000 } as const;
 
 /** The offset between log time and wall-clock time, as reported by a leader. */
 export interface ClockSegment {
@@ -15,19 +17,26 @@ export interface ClockSegment {
 export class WallClockOffsets {
   private list: readonly ClockSegment[] = [];
 
+  constructor(private readonly context: LogContext) {}
+
   get segments(): readonly ClockSegment[] {
     return this.list;
   }
 
   set(segment: ClockSegment): void {
     const earlier = this.list.filter(({ sinceRevision }) => sinceRevision < segment.sinceRevision);
-    this.list = [...earlier, segment].slice(-segmentsMax);
+    this.list = [...earlier, segment].slice(-(this.hasStamps ? segmentsMax.forStamps : segmentsMax.forHistory));
   }
 
-  /** Discards the segments that apply only to revisions up to `oldest`. */
+  /** Takes the {@link segments} of a snapshot. */
+  load(segments: readonly ClockSegment[]): void {
+    this.list = segments;
+  }
+
+  /** Discards the segments that apply only to revisions up to `oldest`, unless stamps may need them. */
   forgetBefore(oldest: number): void {
     const second = this.list[1];
-    if (second !== undefined && second.sinceRevision <= oldest) {
+    if (second !== undefined && second.sinceRevision <= oldest && !this.hasStamps) {
       this.list = this.list.filter((_, index) => (this.list[index + 1]?.sinceRevision ?? Infinity) > oldest);
     }
   }
@@ -47,5 +56,9 @@ export class WallClockOffsets {
   addTo(hasher: EntryHasher): EntryHasher {
     this.list.forEach(({ sinceRevision, epochMs }) => hasher.number(sinceRevision).number(epochMs));
     return hasher;
+  }
+
+  private get hasStamps(): boolean {
+    return this.context.level >= stampLevel;
   }
 }

@@ -1,7 +1,7 @@
 import type { KeyTotals } from './key-leaf.js';
 import type { HeldRecord, Slot } from './record-slab.js';
 
-/** A record that is replaced or deleted, as a view that is valid during the call. */
+/** A record that is replaced or deleted, as a view that is valid during the call. Its hash is without the stamp. */
 export type FormerRecord = Pick<HeldRecord, 'encoded' | 'hash'>;
 
 /** Is told of each change of a map, before the record of the key changes. */

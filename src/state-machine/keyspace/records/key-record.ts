@@ -120,6 +120,13 @@ export class RecordReader implements KeyRecord {
     }
   }
 
+  /** Reads a u32 that is stored between two records. @throws MalformedBytesError. */
+  takeWord(): number {
+    const word = this.lengthAt(this.end);
+    this.end += lengthBytes;
+    return word;
+  }
+
   private lengthAt(offset: number): number {
     this.requireCapacity(offset + lengthBytes);
     return this.view.getUint32(offset);

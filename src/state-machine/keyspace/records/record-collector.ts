@@ -3,6 +3,7 @@ import type { KeyLeaf } from './key-leaf.js';
 import type { KeyLifetimes } from './key-lifetimes.js';
 import type { RecordMemory } from './record-memory.js';
 import type { SlotTable } from './slot-table.js';
+import type { Stamps } from './stamps.js';
 
 /** Bytes of records that are checked for garbage per byte that was written or freed. */
 const checkedPerByte = 4;
@@ -23,7 +24,7 @@ export class RecordCollector {
   constructor(
     private readonly memory: RecordMemory,
     private readonly slots: SlotTable,
-    private readonly lifetimes: KeyLifetimes,
+    private readonly tables: { readonly lifetimes: KeyLifetimes; readonly stamps: Stamps },
   ) {}
 
   get hasUnlinked(): boolean {
@@ -69,8 +70,9 @@ export class RecordCollector {
       const address = this.slots.get(slot);
       const extra = this.memory.extra(address);
       if (extra !== null) {
-        this.lifetimes.delete(slot, extra);
+        this.tables.lifetimes.delete(slot, extra);
       }
+      this.tables.stamps.release(this.memory.stamp(address));
       this.memory.remove(address);
       this.slots.free(slot);
     }

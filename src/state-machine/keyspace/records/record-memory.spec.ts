@@ -6,6 +6,7 @@ import { toOrderedForm } from './key-order.js';
 import type { KeyRecord } from './key-record.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
+import { noStamp } from './stamps.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
 import { kept } from '../../../../test/support/kept.js';
 
@@ -27,7 +28,7 @@ class Driver {
   /** @returns Bytes that were freed and written. */
   write(slot: number, record: KeyRecord): number {
     const freed = this.delete(slot);
-    const head = { keyBytes: textBytes(record.key), slot, hash: { high: -slot, low: slot } };
+    const head = { keyBytes: textBytes(record.key), slot, hash: { high: -slot, low: slot }, stamp: noStamp };
     this.addresses.set(slot, this.memory.add(record, head));
     return freed + record.value.length;
   }
@@ -70,7 +71,7 @@ test('a stored key compares with any text as its form does', () => {
 });
 
 describe('a replaced record', () => {
-  const head = { keyBytes: 1, slot: 0, hash: { high: 1, low: 2 } };
+  const head = { keyBytes: 1, slot: 0, hash: { high: 1, low: 2 }, stamp: noStamp };
 
   test.each([
     ['"b"', true],
@@ -84,7 +85,7 @@ describe('a replaced record', () => {
     expect(replaced === address).toBe(isOverwritten);
     expect(kept(memory.read(replaced))).toMatchObject({ value, modRevision: 9 });
     expect(kept(memory.read(next)).value).toBe('"next"');
-    expect(memory.remove(replaced) + memory.remove(next)).toBe(isOverwritten ? 104 : 112);
+    expect(memory.remove(replaced) + memory.remove(next)).toBe(isOverwritten ? 120 : 128);
     expect(memory.liveBytes).toBe(0);
   });
 

@@ -5,6 +5,7 @@ import type { HeldRecord, RecordHead, RecordSlab, RecordSummary, Slot } from './
 import { addressOf, aligned, nextSlabBytes, offsetOf, slabBytesMax, slabNumberOf } from './slab-addresses.js';
 import type { SlabAddress } from './slab-addresses.js';
 import { SlabPool } from './slab-pool.js';
+import type { Stamp } from './stamps.js';
 import type { StoredValue } from '../../commands/results.js';
 
 /** A record with more bytes than this has a slab of its own, of its length. */
@@ -48,6 +49,7 @@ export interface RecordOwner {
 export interface FrozenRecords {
   /** The record in the format of key-record.ts, as a view of memory that is unchanged until {@link release}. */
   record(address: RecordAddress): Uint8Array;
+  stamp(address: RecordAddress): Stamp;
   /** Ends the use of these records. Until then their slabs are neither tidied nor freed. */
   readonly release: () => void;
 }
@@ -83,12 +85,14 @@ export class RecordMemory {
         place.readers += 1;
       }
     }
+    const slabOf = (address: RecordAddress): RecordSlab => {
+      const place = at(frozen, slabNumberOf(address));
+      assert(place !== null, 'a record lies in a slab that is held');
+      return place.slab;
+    };
     return {
-      record: (address) => {
-        const place = at(frozen, slabNumberOf(address));
-        assert(place !== null, 'a record lies in a slab that is held');
-        return place.slab.recordAt(offsetOf(address));
-      },
+      record: (address) => slabOf(address).recordAt(offsetOf(address)),
+      stamp: (address) => slabOf(address).stampAt(offsetOf(address)),
       release: () => {
         this.thaw(frozen.splice(0));
       },
@@ -174,6 +178,10 @@ export class RecordMemory {
 
   modRevision(address: RecordAddress): number {
     return this.slabOf(address).modRevisionAt(offsetOf(address));
+  }
+
+  stamp(address: RecordAddress): Stamp {
+    return this.slabOf(address).stampAt(offsetOf(address));
   }
 
   extra(address: RecordAddress): RecordExtra | null {

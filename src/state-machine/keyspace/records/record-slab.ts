@@ -5,16 +5,17 @@ import { toOrderedForm } from './key-order.js';
 import { extraBytesOf, hasExtra, isBytesValue, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { aligned, allocateSlab } from './slab-addresses.js';
+import type { Stamp } from './stamps.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
 
 /** Number of a key for as long as the key is in the map. Another key can get it later. */
 export type Slot = number;
 
-/** Length of a 32-bit number: half of a hash, a slot, the length before a text. */
+/** Length of a 32-bit number: half of a hash or a stamp, a slot, the length before a text. */
 const wordBytes = 4;
-/** Bytes before each record: the slot of its key and its hash. */
-const headBytes = 3 * wordBytes;
+/** Bytes before each record: the slot of its key, its hash and its stamp. */
+const headBytes = 5 * wordBytes;
 const numberBytes = 8;
 /** Bytes after the value: createRevision, modRevision, version. */
 const numbersBytes = 3 * numberBytes;
@@ -26,8 +27,9 @@ const comparedBytesMax = 96;
 export interface RecordHead {
   /** Slot of the key. */
   readonly slot: Slot;
-  /** Hash of the key in the checksum of the state. */
+  /** Hash of the key in the checksum of the state. It includes the stamp. */
   readonly hash: Hash64;
+  readonly stamp: Stamp;
 }
 
 /** What the index needs to know about the record of a key. */
@@ -41,7 +43,8 @@ export interface RecordSummary {
 }
 
 /** A record that is about to be replaced or deleted. */
-export interface HeldRecord extends RecordSummary, Pick<KeyRecord, 'createRevision' | 'version'> {
+export interface HeldRecord
+  extends RecordSummary, Pick<KeyRecord, 'createRevision' | 'version'>, Pick<RecordHead, 'stamp'> {
   /** In the format of key-record.ts, as a view. */
   readonly encoded: Uint8Array;
 }
@@ -66,7 +69,7 @@ export class RecordSlab {
   private readonly bytes: Uint8Array<ArrayBuffer>;
   private readonly buffer: ArrayBuffer;
   private readonly view: DataView;
-  /** For the slot and the hash before each record. */
+  /** For the head of each record. */
   private readonly words: Int32Array;
 
   constructor(readonly length: number) {
@@ -88,8 +91,9 @@ export class RecordSlab {
    *
    * @param keyBytes - Length of its key in bytes of UTF-8.
    */
-  write(offset: number, record: KeyRecord, { keyBytes, slot, hash }: RecordHead & { readonly keyBytes: number }): void {
-    this.writeHead(offset, slot, hash);
+  write(offset: number, record: KeyRecord, head: RecordHead & { readonly keyBytes: number }): void {
+    const { keyBytes } = head;
+    this.writeHead(offset, head);
     const keyStart = offset + headBytes + wordBytes;
     this.view.setUint32(keyStart - wordBytes, keyHeadOf(keyBytes, record.extra));
     this.writeKey(keyStart, record.key, keyBytes);
@@ -106,12 +110,12 @@ export class RecordSlab {
   }
 
   /** Writes the record that a reader has just read. */
-  writeRead(offset: number, { bytes, start, end }: RecordReader, { slot, hash }: RecordHead): void {
-    this.writeHead(offset, slot, hash);
+  writeRead(offset: number, { bytes, start, end }: RecordReader, head: RecordHead): void {
+    this.writeHead(offset, head);
     this.bytes.set(bytes.subarray(start, end), offset + headBytes);
   }
 
-  /** Copies `length` bytes: a record with its slot and its hash. */
+  /** Copies `length` bytes: a record with its head. */
   copy(offset: number, from: { readonly slab: RecordSlab; readonly offset: number; readonly length: number }): void {
     this.bytes.set(from.slab.bytes.subarray(from.offset, from.offset + from.length), offset);
   }
@@ -144,6 +148,7 @@ export class RecordSlab {
       bytes: aligned(length),
       cost: keyCost(keyLengthOf(keyHead), valueBytes, hasExtra(keyHead)),
       hash: this.hashAt(offset),
+      stamp: this.stampAt(offset),
       extra: readExtra(view, keyHead, numbersStart + numbersBytes),
       createRevision: readU53(view, numbersStart),
       version: readU53(view, numbersStart + 2 * numberBytes),
@@ -169,6 +174,11 @@ export class RecordSlab {
 
   slotAt(offset: number): Slot {
     return this.words[offset / wordBytes] ?? 0;
+  }
+
+  stampAt(offset: number): Stamp {
+    const first = offset / wordBytes;
+    return { high: this.words[first + 3] ?? 0, low: this.words[first + 4] ?? 0 };
   }
 
   private hashAt(offset: number): Hash64 {
@@ -213,11 +223,13 @@ export class RecordSlab {
     return new Uint8Array(this.buffer, offset + headBytes, this.lengthAt(offset) - headBytes);
   }
 
-  private writeHead(offset: number, slot: Slot, hash: Hash64): void {
+  private writeHead(offset: number, { slot, hash, stamp }: RecordHead): void {
     const first = offset / wordBytes;
     this.words[first] = slot;
     this.words[first + 1] = hash.high;
     this.words[first + 2] = hash.low;
+    this.words[first + 3] = stamp.high;
+    this.words[first + 4] = stamp.low;
   }
 
   private writeKey(start: number, key: string, keyBytes: number): void {

@@ -3,6 +3,7 @@ import { ByteReader, decodeText, encodeText } from '../../../shared/lib/bytes.js
 import { Random } from '../../../shared/lib/random.js';
 import { readKeyRecord } from '../../../../test/support/state-machine/read-key-record.js';
 import { CurrentView } from '../current-view.js';
+import { Stamps } from './stamps.js';
 import { VersionedMap } from './versioned-map.js';
 import type { FrozenKeys } from './versioned-map.js';
 import { kept } from '../../../../test/support/kept.js';
@@ -269,3 +270,20 @@ function contentOf(record: Uint8Array): [string, string] {
   const { key, value } = readKeyRecord(record, Number.MAX_SAFE_INTEGER);
   return [key, decodeText(value)];
 }
+
+test('beyond the limit of authors a write keeps only its time, and the authors of deleted keys do not count', () => {
+  const map = new VersionedMap(new Stamps(2));
+  const write = (key: string, tokenName: string): unknown => {
+    map.write({ key, value: encodeText('1'), extra: null, by: { tokenName, timeMs: 7 } }, 1);
+    return map.authorshipOf(key, 1);
+  };
+  // So many that the deletion leaves some of them for later.
+  for (let number = 0; number < 20_000; number += 1) {
+    write(`gone/${number}`, 'ann');
+  }
+  write('a', 'bob');
+  deletePrefix(map, 'gone/');
+  expect([write('b', 'eve'), write('c', 'joe'), write('d', 'bob')]).toEqual(
+    ['eve', '', 'bob'].map((tokenName) => ({ tokenName, timeMs: 7 })),
+  );
+});

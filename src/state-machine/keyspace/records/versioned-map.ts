@@ -1,7 +1,7 @@
 import { textBytes } from '../../../shared/lib/bytes.js';
 import type { Usage } from '../../commands/limits.js';
 import type { LeaseId } from '../../commands/lifetimes.js';
-import type { ChangeObserver } from './change-observer.js';
+import type { ChangeObserver, FormerRecord } from './change-observer.js';
 import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
 import type { KeyCursor, KeyGroup } from './key-index.js';
@@ -13,14 +13,16 @@ import { LockHolders } from './lock-holders.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { RecordCollector } from './record-collector.js';
 import { RecordMemory } from './record-memory.js';
-import type { RecordAddress } from './record-memory.js';
+import type { FrozenRecords, RecordAddress } from './record-memory.js';
 import type { StoredValue } from '../../commands/results.js';
 import { RunningTotals } from './running-totals.js';
 import { SlotTable } from './slot-table.js';
 import { recordBytes } from './record-slab.js';
-import type { RecordHead, RecordSummary, Slot } from './record-slab.js';
+import type { HeldRecord, RecordHead, RecordSummary, Slot } from './record-slab.js';
 import { aligned } from './slab-addresses.js';
 import { hashReadRecord, hashRecord } from './record-hash.js';
+import { noStamp, Stamps } from './stamps.js';
+import type { Authorship, FrozenAuthors, Stamp } from './stamps.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
 
 /** Keys or whole leaves that one step of a count visits. */
@@ -31,8 +33,17 @@ export interface FrozenKeys {
   readonly keyCount: number;
   /** The records in the format of key-record.ts, in byte order of the keys, as views of memory that never changes. */
   records(): Generator<Uint8Array>;
+  /** Where {@link memory} has the same records, with their stamps. */
+  addresses(): Generator<RecordAddress>;
+  readonly memory: Omit<FrozenRecords, 'release'>;
+  readonly authors: FrozenAuthors;
   /** See `FrozenRecords.release`. */
   readonly release: () => void;
+}
+
+interface Write extends Pick<KeyRecord, 'key' | 'value' | 'extra'> {
+  /** Without it the record has no stamp. */
+  readonly by?: Authorship | undefined;
 }
 
 /**
@@ -62,7 +73,12 @@ export class VersionedMap {
   });
   /** The keys that hold locks. */
   readonly holders = new LockHolders();
-  private readonly garbage = new RecordCollector(this.memory, this.slots, this.lifetimes);
+  private readonly garbage: RecordCollector;
+
+  /** @param stamps - Must be empty. */
+  constructor(readonly stamps: Stamps = new Stamps()) {
+    this.garbage = new RecordCollector(this.memory, this.slots, { lifetimes: this.lifetimes, stamps });
+  }
 
   freeze(): FrozenKeys {
     const leaves = this.index.freeze();
@@ -71,10 +87,17 @@ export class VersionedMap {
     return {
       keyCount: this.keyCount,
       release: memory.release,
+      memory,
+      authors: this.stamps.freeze(),
       *records() {
+        for (const address of this.addresses()) {
+          yield memory.record(address);
+        }
+      },
+      *addresses() {
         for (const leaf of leaves) {
           for (const slot of leaf) {
-            yield memory.record(slots.get(slot));
+            yield slots.get(slot);
           }
         }
       },
@@ -134,7 +157,7 @@ export class VersionedMap {
     return this.memory.slabBytes;
   }
 
-  /** Covers all keys with their values and revisions. */
+  /** Covers all keys with their values, revisions and stamps. */
   get checksum(): Hash64 {
     return this.index.totals.sum.value();
   }
@@ -161,6 +184,13 @@ export class VersionedMap {
     return address === undefined ? null : this.memory.modRevision(address);
   }
 
+  /** Who wrote the present value of a key in `revision`, and when. Null if it is of another revision, or has no stamp. */
+  authorshipOf(key: string, revision: number): Authorship | null {
+    const address = this.addressOf(key);
+    const isPresent = address !== undefined && this.memory.modRevision(address) === revision;
+    return isPresent ? this.stamps.read(this.memory.stamp(address)) : null;
+  }
+
   /** Writes a JSON text that stays for good. See {@link write}. */
   put(key: string, value: Uint8Array, revision: number): void {
     this.write({ key, value, extra: null }, revision);
@@ -172,22 +202,25 @@ export class VersionedMap {
    *
    * @param isNew - The key counts as created now: so each key changes once in a revision, also one that ends and begins again.
    */
-  write({ key, value, extra }: Pick<KeyRecord, 'key' | 'value' | 'extra'>, revision: number, isNew = false): void {
+  write({ key, value, extra, by }: Write, revision: number, isNew = false): void {
+    const stamp = by === undefined ? noStamp : this.addStamp(by);
     const cursor = this.index.find(toOrderedForm(key));
     const { form, slot } = cursor;
     if (slot === undefined) {
-      this.add(cursor, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 });
+      this.add(cursor, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 }, stamp);
       this.garbage.trackChange(key.length + value.length, revision);
       return;
     }
     const old = this.slots.get(slot);
     const before = this.memory.held(old);
-    this.observer?.onReplaced(slot, before);
+    this.observer?.onReplaced(slot, this.asFormer(before));
+    this.stamps.release(before.stamp);
     const createRevision = isNew ? revision : before.createRevision;
     const version = isNew ? 1 : before.version + 1;
     this.forgetExtra(form, slot, before.extra);
     const record = { key, value, extra, createRevision, modRevision: revision, version };
-    const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
+    const hash = this.stamps.toggleIn(hashRecord(form, record), stamp);
+    const after = this.store(form, record, { slot, hash, stamp, replaced: old });
     this.index.replace(cursor, { before, after });
     this.garbage.trackChange(before.bytes + value.length, revision);
   }
@@ -201,22 +234,22 @@ export class VersionedMap {
   append(record: KeyRecord): boolean {
     const cursor = this.index.findEnd(toOrderedForm(record.key));
     if (cursor !== null) {
-      this.add(cursor, record);
+      this.add(cursor, record, noStamp);
     }
     return cursor !== null;
   }
 
-  /** Like {@link append} for the record that a reader has just read. Its bytes are copied as they are. */
-  appendRead(record: RecordReader): boolean {
+  /** Like {@link append} for the record that a reader has just read. Its bytes are copied as they are. {@link stamps} must count its stamp. */
+  appendRead(record: RecordReader, stamp: Stamp = noStamp): boolean {
     const form = toOrderedForm(record.key);
     const cursor = this.index.findEnd(form);
     if (cursor === null) {
       return false;
     }
-    const hash = hashReadRecord(form, record);
+    const hash = this.stamps.toggleIn(hashReadRecord(form, record), stamp);
     const slot = this.slots.add();
     this.trackExtra(form, slot, record.extra);
-    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));
+    this.slots.set(slot, this.memory.addRead(record, { slot, hash, stamp }));
     this.index.insert(cursor, slot, this.memory.summary(this.slots.get(slot)));
     return true;
   }
@@ -234,7 +267,8 @@ export class VersionedMap {
       if (cursor.slot !== undefined) {
         const address = this.slots.get(cursor.slot);
         const record = this.memory.held(address);
-        this.observer?.onDeleted(cursor.slot, record, form);
+        this.observer?.onDeleted(cursor.slot, this.asFormer(record), form);
+        this.stamps.release(record.stamp);
         this.forgetExtra(form, cursor.slot, record.extra);
         this.index.remove(cursor, record);
         this.memory.remove(address);
@@ -325,13 +359,25 @@ export class VersionedMap {
     return slot === undefined ? undefined : this.slots.get(slot);
   }
 
+  /** Nodes differ in which deleted keys they have reclaimed, so those must not decide whether there is room for an author. */
+  private addStamp(by: Authorship): Stamp {
+    while (this.stamps.isFull && this.garbage.hasUnlinked) {
+      this.garbage.step();
+    }
+    return this.stamps.add(by);
+  }
+
+  private asFormer({ encoded, hash, stamp }: HeldRecord): FormerRecord {
+    return { encoded, hash: this.stamps.toggleIn(hash, stamp) };
+  }
+
   /** Adds a key that the map does not have. */
-  private add(cursor: KeyCursor, record: KeyRecord): void {
+  private add(cursor: KeyCursor, record: KeyRecord, stamp: Stamp): void {
     const { form } = cursor;
-    const hash = hashRecord(form, record);
+    const hash = this.stamps.toggleIn(hashRecord(form, record), stamp);
     const slot = this.slots.add();
     this.observer?.onCreated(slot, record.key, form);
-    this.index.insert(cursor, slot, this.store(form, record, { slot, hash }));
+    this.index.insert(cursor, slot, this.store(form, record, { slot, hash, stamp }));
   }
 
   private trackExtra(form: string, slot: Slot, extra: RecordExtra | null): void {
@@ -345,12 +391,12 @@ export class VersionedMap {
   private store(
     form: string,
     record: KeyRecord,
-    { slot, hash, replaced }: RecordHead & { readonly replaced?: RecordAddress },
+    { slot, hash, stamp, replaced }: RecordHead & { readonly replaced?: RecordAddress },
   ): RecordSummary {
     const { key, extra } = record;
     const keyBytes = textBytes(key);
     this.trackExtra(form, slot, extra);
-    const head = { keyBytes, slot, hash };
+    const head = { keyBytes, slot, hash, stamp };
     const address =
       replaced === undefined ? this.memory.add(record, head) : this.memory.replace(replaced, record, head);
     if (address !== replaced) {
@@ -365,7 +411,7 @@ export class VersionedMap {
       const address = this.slots.get(slot);
       const form = this.memory.form(address);
       const record = this.memory.held(address);
-      observer?.onDeleted(slot, record, form);
+      observer?.onDeleted(slot, this.asFormer(record), form);
       if (record.extra !== null) {
         this.holders.delete(form, record.extra);
       }

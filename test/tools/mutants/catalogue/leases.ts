@@ -98,8 +98,8 @@ export const leaseMutants: readonly Mutant[] = [
         file: 'src/state-machine/keyspace/records/versioned-map.ts',
         before:
           '    this.trackExtra(form, slot, record.extra);\n' +
-          '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',
-        after: '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',
+          '    this.slots.set(slot, this.memory.addRead(record, { slot, hash, stamp }));\n',
+        after: '    this.slots.set(slot, this.memory.addRead(record, { slot, hash, stamp }));\n',
       },
     ],
     killers: bySimulator,
