@@ -49,7 +49,7 @@ export class Stamps {
   private latest: Author | null = null;
 
   /** @param authorsMax - It decides what a key shows, so a change needs a new feature level. Only tests pass their own. */
-  constructor(private readonly authorsMax = 1_000_000) {}
+  constructor(private readonly authorsMax = 100_000) {}
 
   /** Whether {@link add} omits a name that no stamp has yet. */
   get isFull(): boolean {
