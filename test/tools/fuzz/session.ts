@@ -23,7 +23,7 @@ import { seedLeaseIds, startHttp } from './seeded-http.js';
 const rootSecret = 'r'.repeat(40);
 
 /** Reads whose response follows from the replicated state alone. */
-const stateReads = /^GET \/(key|lease|lock)/;
+const stateReads = /^GET \/(key|lease|lock|usage|limit)/;
 
 /** The requests of one seed, sent to a new node. */
 export class Session {

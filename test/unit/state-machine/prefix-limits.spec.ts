@@ -95,6 +95,21 @@ test('a limit on many keys is counted in steps, and so are the keys of a large p
   expect(wrongTotals(driver.store)).toEqual([]);
 });
 
+test('a transaction can use the room that it frees in the same prefix, but not in another', () => {
+  driver.apply(put(['a/old/1', 'a/old/2', 'b/old/1']));
+  driver.apply(limit('a/', { maxKeys: 2 }));
+  const replace = (prefix: string, count: number) => {
+    const puts = numbered('a/new/', count).map((key) => ({ op: 'put', key, value: encodeText('1') }) as const);
+    return driver.apply({ kind: 'transaction', if: [], then: [...puts, { op: 'deletePrefix', prefix }], else: [] })
+      .kind;
+  };
+  expect([replace('b/old/', 1), replace('a/old/', 3), replace('a/old/', 2)]).toEqual([
+    'prefixFull',
+    'prefixFull',
+    'transaction',
+  ]);
+});
+
 test('the writes of a batch fail alone, and name the narrowest full prefix', () => {
   driver.apply(limit('😀/', { maxKeys: 2 }));
   driver.apply(limit('😀/a/', { maxKeys: 1 }));
