@@ -16,7 +16,7 @@ export function whyPrefixIsOpen(prefix: string): string | null {
   return `The prefix ${given} also covers names such as ${neighbour}. End it with a separator, as in ${folder}`;
 }
 
-/** As {@link whyPrefixIsOpen}, for the rule of a token, in which people also expect wildcards. */
+/** As {@link whyPrefixIsOpen}, for the rule of a token or a limit, in which people also expect wildcards. */
 export function whyRuleIsDoubtful(prefix: string): string | null {
   return prefix.includes('*')
     ? `The * in ${JSON.stringify(prefix)} is not a wildcard: a prefix covers all keys that begin with it. Remove the *`

@@ -28,6 +28,9 @@ type Step<Name extends LockCommand['step']> = Extract<LockCommand, { step: Name 
 /** What a waiter counts towards the quota besides its strings. It covers the lease and the key that come with the lock. */
 const waiterCost = 1024;
 
+/** A prefix can hold this many locks however far it is above its limit, so that lowering a limit stops no jobs or elections. */
+const assuredLocks = 16;
+
 interface Dependencies {
   readonly keyspace: Keyspace;
   readonly idempotency: IdempotencyTable;
@@ -154,12 +157,16 @@ export class Locks {
 
   /** Only a new request for a free lock adds a key. A waiter takes the place of the holder before it. */
   private limitRefusal(command: Step<'acquire'>): Result<'prefixFull'> | null {
+    const { keyspace, limits } = this.features;
     const key = holderKey(command);
     const bytes = keyCost(textBytes(key), command.value.length, true);
-    const refusal =
-      this.features.limits.growth({ keys: 1, bytes })?.setKey(key, bytes).refusal({ isLock: true }) ?? null;
-    const isQueued = (): boolean => (this.queue.find(command)?.phase ?? 'granted') !== 'granted';
-    return refusal === null || isQueued() || this.holders.find(command.name) !== null ? null : refusal;
+    const refusal = limits.growth({ keys: 1, bytes })?.setKey(key, bytes).refusal({ isLock: true }) ?? null;
+    if (refusal === null) {
+      return null;
+    }
+    const isQueued = (this.queue.find(command)?.phase ?? 'granted') !== 'granted';
+    const held = keyspace.holders.names({ prefix: refusal.prefix, after: '' }).take(assuredLocks).toArray();
+    return isQueued || this.holders.find(command.name) !== null || held.length < assuredLocks ? null : refusal;
   }
 
   private get listingSources(): ListingSources {

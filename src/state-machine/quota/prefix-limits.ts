@@ -54,10 +54,10 @@ export class PrefixLimits {
     return { kind: 'written', revision: keyspace.revision };
   }
 
-  /** The prefixes that have no running total yet are counted in deferred steps. */
-  replaceAll(limits: readonly PrefixLimit[]): void {
-    this.table = tableOf(limits);
-    this.keyspace.trackPrefixes(this.all.map(({ prefix }) => prefix));
+  /** Sets the limits of a backup after its keys have become active. Those of other prefixes stay, as far as there is room. */
+  restore(limits: readonly PrefixLimit[]): void {
+    const restored = new Set(limits.map(({ prefix }) => prefix));
+    this.replaceAll([...limits, ...this.all.filter(({ prefix }) => !restored.has(prefix))].slice(0, limitsMax));
   }
 
   /** One record with all limits in the format of limit-codec.ts, unless there are none. */
@@ -69,6 +69,12 @@ export class PrefixLimits {
   load(page: ByteReader): void {
     this.replaceAll(readLimits(page));
     this.keyspace.finish();
+  }
+
+  /** The prefixes that have no running total yet are counted in deferred steps. */
+  private replaceAll(limits: readonly PrefixLimit[]): void {
+    this.table = tableOf(limits);
+    this.keyspace.trackPrefixes(this.all.map(({ prefix }) => prefix));
   }
 }
 

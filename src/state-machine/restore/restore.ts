@@ -182,7 +182,7 @@ export class Restore {
     // Their keys are gone, which the next keepalive must report.
     leases.clear();
     this.features.schemas.replaceAll(schemas ?? this.features.schemas.table.all);
-    this.features.limits.replaceAll(limits ?? this.features.limits.all);
+    this.features.limits.restore(limits ?? []);
     return { kind: 'written', revision: targetRevision };
   }
 

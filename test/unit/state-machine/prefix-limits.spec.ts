@@ -147,6 +147,13 @@ test.each([
   expect(wrongTotals(driver.store)).toEqual([]);
 });
 
+test('a prefix far above its limit can still hold 16 locks', () => {
+  driver.apply(put(numbered('l/key', 200)));
+  driver.apply(limit('l/', { maxKeys: 1, maxBytes: 1 }));
+  const kinds = numbered('l/', 17).map((name, index) => driver.apply(acquire(name, index + 1)).kind);
+  expect(kinds.indexOf('prefixFull')).toBe(16);
+});
+
 test('limits are part of the checksum, verify in a snapshot, and are bounded in number', () => {
   const checksums = [{ maxKeys: 1 }, { maxKeys: 2 }, { maxBytes: 2 }].map((bounds) => {
     driver.apply(limit('0', bounds));

@@ -89,7 +89,7 @@ test.each([
   expect(await send('GET /limit')).toEqual({ status: 200, limits: [] });
 });
 
-test('a restore ignores limits, brings those of its backup, and leaves them if that has none', async () => {
+test('a restore ignores limits, brings those of its backup, and leaves those of other prefixes', async () => {
   await write(['a/1', 'a/2', 'a/3']);
   const plain = await backup();
   await send('PUT /limit?prefix=a/', { maxKeys: 2, managed: true });
@@ -99,9 +99,9 @@ test('a restore ignores limits, brings those of its backup, and leaves them if t
   const restored = { prefix: 'a/', maxKeys: 2, managed: true, keys: 3, exceeded: true };
   await send('POST /restore', plain);
   expect(await send('GET /limit')).toMatchObject({ limits: [restored, { prefix: 'b/' }] });
-  await send('DELETE /limit?prefix=a/');
+  await send('PUT /limit?prefix=a/', { maxKeys: 9 });
   await send('POST /restore', limited);
-  expect(await send('GET /limit')).toMatchObject({ limits: [restored] });
+  expect(await send('GET /limit')).toMatchObject({ limits: [restored, { prefix: 'b/' }] });
   expect(wrongTotals(node.http.store)).toEqual([]);
   // The eighth byte is the format, of which 0.8.0 reads up to 3.
   expect([plain[7], limited[7]]).toEqual([3, 4]);
