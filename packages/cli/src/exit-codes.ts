@@ -72,7 +72,7 @@ export function failureOf(error: unknown): { readonly message: string; readonly 
 
 function remedyOf({ code, status, message, details }: RaftdbError): string | undefined {
   if (code === 'STORAGE_FULL' && 'prefix' in details) {
-    return '`raftctl limit` shows the limits, and `raftctl du` what takes the room.';
+    return '`raftctl du PREFIX` shows what takes the room, as far as the token may read it.';
   }
   if (code === 'STORAGE_FULL' && 'limitBytes' in details) {
     return '`raftctl status` shows the quota usage. Reads and `raftctl del` still work, and writes resume once there is room.';

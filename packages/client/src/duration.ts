@@ -8,7 +8,9 @@ export const ttlMsMax = 365 * 24 * 3_600_000;
 export function durationMs(name: string, text: string): number {
   const ms = read(text.trim());
   if (ms === null) {
-    throw new TypeError(`${name} must be a duration with a unit, such as 30s, not ${text}.`);
+    throw new TypeError(
+      `${name} must be a duration with a unit, such as 30s, not ${text}. Use a whole number and one unit.`,
+    );
   }
   return ms;
 }

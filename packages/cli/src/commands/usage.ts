@@ -1,19 +1,18 @@
 import type { Command } from 'commander';
 import { sizeText } from '../../../../src/shared/lib/size-text.js';
-import type { FolderUsage, UsageReport } from '../../../../src/shared/protocol/usage.js';
+import type { FolderUsage, PrefixLimit, UsageReport } from '../../../../src/shared/protocol/usage.js';
+import { whyRuleIsDoubtful } from '../../../../src/shared/rules/open-prefix.js';
 import type { ReadOptions } from '../../../client/src/index.js';
-import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { duHelp, limitSetHelp } from '../help/usage.js';
 import { levelOption, wholeNumber } from '../input.js';
 import { limitAmount } from '../limit-amounts.js';
-import { boundsText, deleteLimit, limitReport, listLimits, putLimit } from '../limits.js';
+import { deleteLimit, limitCell, limitReport, listLimits, putLimit, readUsage } from '../limits.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
 import { tableOf } from '../output/table.js';
-import { refuseOpenPrefix } from './delete.js';
 
 interface DuFlags extends Pick<ReadOptions, 'level'> {
   readonly delimiter?: string;
@@ -45,7 +44,7 @@ export function addUsageCommands(program: Command): void {
     .description('set or change a limit; a bound that you leave out stays')
     .option('--max-bytes <size>', 'most bytes, such as 100MiB, or none', bound('bytes'))
     .option('--max-keys <count>', 'most keys, or none', bound('keys'))
-    .option('--literal', 'accept a prefix such as shop, which includes shop-admin/')
+    .option('--literal', 'accept a prefix such as shop, which includes shop-admin/, or one that contains *')
     .addHelpText('after', limitSetHelp)
     .action(withClient<SetFlags>(setLimit));
   limit
@@ -63,12 +62,12 @@ export function addUsageCommands(program: Command): void {
 
 async function showUsage({ client, options, output }: Context<DuFlags>, prefix = ''): Promise<void> {
   const { delimiter, limit, level } = options;
-  const report = await client.request<UsageReport>('GET', `/usage${queryOf({ prefix, delimiter, limit, level })}`);
+  const report = await readUsage(client, { prefix, delimiter, limit, level });
   if (report.partial) {
     output.note('Only the keys that this token may read are counted.');
   }
   await output.result(report, async () => {
-    const limits = new Map((await listLimits(client, level)).map((each) => [each.prefix, boundsText(each)]));
+    const limits = new Map((await listLimits(client, level)).map((each) => [each.prefix, limitCell(each)]));
     const rowOf = (usage: FolderUsage, name = usage.prefix): unknown[] => [
       sizeText(usage.bytes),
       usage.keys,
@@ -91,9 +90,27 @@ function restRows({ keys, bytes, folders, folderCount }: UsageReport): unknown[]
 
 async function setLimit({ client, options, output }: Context<SetFlags>, prefix = ''): Promise<void> {
   const present = (await listLimits(client)).find((each) => each.prefix === prefix);
-  if (present === undefined) {
-    refuseOpenPrefix(prefix, options);
+  if (present === undefined && options.literal !== true) {
+    refuseDoubtful(prefix);
   }
+  const status = await putLimit(client, { prefix, ...boundsOf(options, present), managed: present?.managed ?? false });
+  if (status.managed) {
+    output.note(
+      'The Helm chart manages this limit, and sets it back at its next upgrade unless you change prefixLimits.',
+    );
+  }
+  await output.result(status, () => inLine(limitReport(status)));
+}
+
+function refuseDoubtful(prefix: string): void {
+  const reason = whyRuleIsDoubtful(prefix);
+  if (reason !== null) {
+    throw new CommandFailure(inLine(`${reason}, or add --literal. Nothing was changed.`), exitCodes.wrongUse);
+  }
+}
+
+/** A flag that is left out keeps the present bound. */
+function boundsOf(options: SetFlags, present?: PrefixLimit): Pick<PrefixLimit, 'maxBytes' | 'maxKeys'> {
   const boundOf = (given: SetFlags['maxBytes'], kept: number | null = null): number | null =>
     given === 'none' ? null : (given ?? kept);
   const [maxBytes, maxKeys] = [
@@ -106,22 +123,16 @@ async function setLimit({ client, options, output }: Context<SetFlags>, prefix =
       exitCodes.wrongUse,
     );
   }
-  const status = await putLimit(client, { prefix, maxBytes, maxKeys, managed: present?.managed ?? false });
-  if (status.managed) {
-    output.note(
-      'The Helm chart manages this limit, and sets it back at its next upgrade unless you change prefixLimits.',
-    );
-  }
-  await output.result(status, () => inLine(limitReport(status)));
+  return { maxBytes, maxKeys };
 }
 
 async function showLimits({ client, options, output }: Context<Pick<ReadOptions, 'level'>>): Promise<void> {
   const limits = await listLimits(client, options.level);
   const rows = limits.map((each) => [
-    each.prefix,
+    /\s/.test(each.prefix) ? JSON.stringify(each.prefix) : each.prefix,
     sizeText(each.bytes),
     each.keys,
-    `${boundsText(each)}${each.exceeded ? ' (exceeded)' : ''}`,
+    limitCell(each),
   ]);
   await output.result(limits, () => tableOf(['PREFIX', 'SIZE', 'KEYS', 'LIMIT'], rows));
 }

@@ -95,8 +95,8 @@ Examples:
   raftctl config exec config/worker --names PORT,HOST -- ./worker`;
 
 export const proxyHelp = `
-The proxy serves /key, /increment, /txn, /batch, /lease, /lock and /watch as a node does, except for
-the listing of leases. The guide docs/guides/other-languages.md shows how to use it.
+The proxy serves /key, /increment, /txn, /batch, /lease, /lock, /watch, /usage and /limit as a node
+does, except for the listing of leases. See the guide docs/guides/other-languages.md.
 
 Who may call it:
   All callers use the proxy's token, so they share its permissions, leases, idempotency keys and

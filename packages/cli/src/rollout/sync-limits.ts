@@ -1,8 +1,7 @@
 import type { LimitStatus } from '../../../../src/shared/protocol/usage.js';
-import { hasCode } from '../../../client/src/errors.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { limitAmount } from '../limit-amounts.js';
-import { deleteLimit, limitReport, listLimits, putLimit } from '../limits.js';
+import { deleteLimit, limitReport, listLimits, OldNodeFailure, putLimit } from '../limits.js';
 
 /** An entry of the chart's `prefixLimits`. */
 export interface WantedLimit {
@@ -34,9 +33,9 @@ export async function syncLimits(
   }
 }
 
-/** During a rollout, the job can meet a node of 0.8.0. That lacks the route, and its cluster can have no limits. */
+/** During a rollout, the job can meet a node of 0.8.0. Its cluster can have no limits. */
 function noneBeforeUpgrade(error: unknown): readonly LimitStatus[] {
-  if (hasCode(error, 'NOT_FOUND')) {
+  if (error instanceof OldNodeFailure) {
     return [];
   }
   throw error;

@@ -116,6 +116,9 @@ async function applyInSteps(
     output.note(
       `The ${command} stopped after ${writer.written} of ${counted(writes.length, 'write')}${deletes}. It is safe to run it again.`,
     );
+    if (hasCode(error, 'STORAGE_FULL') && deleted.length > 0) {
+      output.note('It deletes only after its last write, so it needs room for the old and the new keys together.');
+    }
     throw writer.written + pruned === 0 ? error : partialFailure(`The ${command} is incomplete`, error);
   }
   progress.stop();

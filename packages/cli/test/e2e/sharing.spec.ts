@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ProcessCluster, stableLeader } from '../../../../test/support/cluster/process-cluster.js';
 import { endOf, startIn, withServer } from '../../../../test/support/raftctl.js';
@@ -30,7 +32,7 @@ afterAll(async () => {
 test('one application fills its prefix while another notices nothing, and du names it', async () => {
   expect(await raftctl('limit', 'set', 'greedy/', '--max-bytes', '100KiB')).toMatchObject({
     code: 0,
-    out: 'Limited "greedy/" to 100 KiB. It has 0 B and 0 keys.\n',
+    out: 'Limited "greedy/" to 100 KiB. No key has this prefix yet.\n',
   });
   const numbers = Array.from({ length: 300 }, (_, index) => 100 + index);
   const fill = (prefix: string, size: number) =>
@@ -60,8 +62,21 @@ test('one application fills its prefix while another notices nothing, and du nam
   expect(await raftctl('limit', 'del', 'greedy/')).toMatchObject({ code: 3 });
 });
 
+test('a large import that prunes says why it needs more room than its result', async () => {
+  const keysOf = (name: string) =>
+    Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`${name}${index}`, 1]));
+  await client.request('POST', '/key', { body: keysOf('big/old') });
+  await raftctl('limit', 'set', 'big/', '--max-keys', '250');
+  writeFileSync(join(cluster.node('node01').addresses.folder, 'new.json'), JSON.stringify(keysOf('new')));
+  expect((await raftctl('import', 'new.json', '--prefix', 'big/', '--prune', '--yes')).errors).toContain(
+    'old and the new keys',
+  );
+  await raftctl('limit', 'del', 'big/');
+});
+
 test.each([
   [['tenants/1', '--max-keys', '5'], 'also covers'],
+  [['shop/*', '--max-keys', '5'], 'not a wildcard'],
   [['', '--max-keys', '5'], 'not empty'],
   [['a/'], 'needs --max-bytes'],
   [['a/', '--max-bytes', 'none'], 'needs --max-bytes'],
@@ -82,7 +97,7 @@ test("the chart's job sets and removes its own limits, and leaves the others", a
   expect(await limits()).toMatchObject([{ prefix: 'manual/', maxKeys: 7 }]);
 });
 
-test("without limits, the chart's job passes at a node that lacks the route", () =>
+test("at a node that lacks the routes, the chart's job passes without limits, and du names the cause", () =>
   withServer(
     ({ url }, response) => {
       const [status, body] = url?.startsWith('/token') === true ? [200, { tokens: [] }] : [404, { code: 'NOT_FOUND' }];
@@ -90,5 +105,9 @@ test("without limits, the chart's job passes at a node that lacks the route", ()
     },
     async (endpoint) => {
       expect(await raftctl('sync-tokens', '--tokens=[]', '--endpoints', endpoint)).toMatchObject({ code: 0 });
+      expect(await raftctl('du', '--endpoints', endpoint)).toMatchObject({
+        code: 5,
+        errors: expect.stringContaining('older than 0.9.0'),
+      });
     },
   ));
