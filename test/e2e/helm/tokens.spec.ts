@@ -78,6 +78,7 @@ describeWithHelm('with tokens', () => {
       '/restore',
       '/erase/{path}',
       '/join',
+      '/limit',
       '/schema',
       '/status',
       '/token',

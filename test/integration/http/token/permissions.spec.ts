@@ -95,8 +95,10 @@ describe('every operation of the API document', () => {
       [
         ...open.map((name) => `${name} ${name.startsWith('GET') ? 200 : 204}`),
         ...forAnyToken.map((name) => `${name} ${name.startsWith('GET') ? 200 : 204}`),
-        // It lists only the schemas of keys that the token may read.
+        // They cover only the keys that the token may read.
         'GET /schema 200',
+        'GET /usage 200',
+        'GET /limit 200',
         // A lease without keys reaches none.
         'POST /lease 200',
         'POST /lease/{id}/keepalive 404',

@@ -13,6 +13,8 @@ const forStrangers = [
   'GET /token/self',
   'POST /session',
   'GET /schema',
+  'GET /usage',
+  'GET /limit',
   'POST /lease',
   'POST /lease/{id}/keepalive',
   'GET /lease/{id}',

@@ -40,6 +40,8 @@ test('of all operations of the API, it forwards those for data', async () => {
     '/lease': 'post',
     '/lease/{id}': 'delete get',
     '/lease/{id}/keepalive': 'post',
+    '/usage': 'get',
+    '/limit': 'delete get put',
     '/lock': 'get',
     '/lock/{path}': 'delete get post',
   });
