@@ -95,7 +95,7 @@ describeWithBrowser('the explorer of a follower', () => {
       'Conventions for all requests',
     ]);
     const tags = await page.locator('.opblock-tag > a').allTextContents();
-    expect(tags).toEqual(['keys', 'locks', 'leases', 'schemas', 'discovery', 'cluster', 'tokens', 'health']);
+    expect(tags).toEqual(['keys', 'locks', 'leases', 'schemas', 'usage', 'discovery', 'cluster', 'tokens', 'health']);
   });
 
   it.each([
