@@ -74,9 +74,13 @@ export class Follower {
     });
   }
 
-  /** Reads without pauses from now on, and hangs up no more. */
+  /** Ends its pause, which could outlast the final check. It takes no more of them, and does not hang up. */
   heal(): void {
     this.isHealed = true;
+    if (this.isReadScheduled) {
+      this.isReadScheduled = false;
+      this.readLater();
+    }
   }
 
   private connect(): void {
