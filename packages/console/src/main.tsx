@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import 'uplot/dist/uPlot.min.css';
 import { App } from './shell/app.js';
+import { keepFocus } from './ui/keep-focus.js';
 import './styles/theme.css';
 import './styles/layout.css';
 import './styles/controls.css';
@@ -9,3 +10,4 @@ import './styles/keys.css';
 import './styles/code.css';
 
 render(<App />, document.body);
+keepFocus();

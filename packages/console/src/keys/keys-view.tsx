@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import { hrefOf } from '../lib/route.js';
 import { CoveringSchemas } from '../schemas/covering-schemas.js';
 import { useSchemas } from '../schemas/use-schemas.js';
 import { useSession } from '../session/session.js';
+import { useRemembered } from '../session/use-remembered.js';
 import { DialogButton } from '../ui/dialog.js';
 import { TextInput } from '../ui/fields.js';
 import { Icon } from '../ui/icon.js';
@@ -17,7 +17,7 @@ import type { Selection } from './tree/key-tree.js';
 
 export function KeysView({ query }: { readonly query: URLSearchParams }): VNode {
   const { permissions } = useSession();
-  const [filter, setFilter] = useState('');
+  const [filter, setFilter] = useRemembered('Keys filter');
   // Keys can be edited without this list, so only the view of schemas reports its errors.
   const { data: schemas = [] } = useSchemas();
   const key = query.get('key');

@@ -1,6 +1,6 @@
 import { apiBase } from './connection.js';
 
-type Name = 'token' | 'sign-in' | 'renewal';
+type Name = 'token' | 'sign-in' | 'renewal' | 'owner';
 
 /** One proxy can serve several clusters, and none must be sent the token of another. */
 const keyOf = (name: Name): string => `raftdb-${name}:${apiBase.pathname}`;

@@ -3,25 +3,27 @@ import { useEffect, useState } from 'preact/hooks';
 import { hasCode } from 'raftdb-client';
 import type { TokenInfo } from 'raftdb-client';
 import type { Connection, Credential } from '../session/connection.js';
+import { forgetOwner, handOver, updateOwner } from '../session/owner.js';
 import { Permissions } from '../session/permissions.js';
 import { openSession, SessionContext, storedToken, storeToken } from '../session/session.js';
 import type { Session } from '../session/session.js';
-import { discardDrafts, hasDrafts } from '../session/unsaved.js';
+import { hasDrafts } from '../session/unsaved.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { useAction } from '../ui/use-action.js';
 import { Shell } from './shell.js';
 import { SignIn } from './sign-in.js';
 
-/** Owns the session. The views stay mounted behind the sign-in form, so an expired token costs no edit. */
+/** Owns the session. The views stay mounted behind the sign-in form, so an expired token costs its owner no edit. */
 export function App(): VNode {
-  const [session, setSession] = useState<Session | null>(null);
+  const [session, setSession] = useState<(Session & { readonly owner: number }) | null>(null);
   const [isSigningIn, setSigningIn] = useState(false);
   const start = useAction();
   const expire = (connection: Connection): void => {
     setSession((current) => (current?.connection === connection ? { ...current, isExpired: true } : current));
   };
   const signIn = async (token: Credential): Promise<void> => {
-    setSession(await openSession(token, expire));
+    const opened = await openSession(token, expire);
+    setSession({ ...opened, owner: handOver(opened.identity) });
     storeToken(token);
     setSigningIn(false);
   };
@@ -49,13 +51,14 @@ export function App(): VNode {
   };
   const signOut = (): void => {
     if (!hasDrafts() || confirm('Sign out and discard your unsaved edits?')) {
-      discardDrafts();
+      forgetOwner();
       storeToken(null);
       setSession(null);
       connect();
     }
   };
   const adoptRules = (identity: TokenInfo): void => {
+    updateOwner(identity);
     setSession((current) => current && { ...current, identity, permissions: new Permissions(identity.rules) });
   };
   const toggleSignIn = (): void => {
@@ -72,9 +75,10 @@ export function App(): VNode {
   }
   return (
     <SessionContext.Provider value={session}>
-      <Shell onSignIn={toggleSignIn} onSignOut={signOut} onRulesChange={adoptRules} />
-      {session.isExpired && <SignIn onToken={signIn} onCancel={signOut} isExpired />}
-      {!session.isExpired && isSigningIn && <SignIn onToken={signIn} onCancel={toggleSignIn} />}
+      <Shell key={session.owner} onSignIn={toggleSignIn} onSignOut={signOut} onRulesChange={adoptRules} />
+      {(session.isExpired || isSigningIn) && (
+        <SignIn onToken={signIn} onCancel={session.isExpired ? signOut : toggleSignIn} former={session} />
+      )}
     </SessionContext.Provider>
   );
 }

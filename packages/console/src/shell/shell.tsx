@@ -10,6 +10,7 @@ import type { Route, View } from '../lib/route.js';
 import { LeasesView } from '../locks/leases-view.js';
 import { LocksView } from '../locks/locks-view.js';
 import { SchemasView } from '../schemas/schemas-view.js';
+import { nameOf } from '../session/owner.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { TokensView } from '../tokens/tokens-view.js';
@@ -51,7 +52,9 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
   return (
     <>
       <header class="top">
-        <span class="brand">raftdb</span>
+        <span class="brand">
+          <span>raftdb</span>
+        </span>
         <nav aria-label="Views">
           {views.map((each) => (
             <a key={each} href={hrefOf(each)} aria-current={each === view ? 'page' : undefined}>
@@ -66,7 +69,11 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
         <a href="../docs">
           API<span class="roomy"> explorer</span>
         </a>
-        {identity && <span class="identity muted roomy">{identity.identity ?? identity.name}</span>}
+        {identity && (
+          <span class="identity muted" title={nameOf(identity)}>
+            {nameOf(identity)}
+          </span>
+        )}
         <button onClick={identity ? onSignOut : onSignIn}>{identity ? 'Sign out' : 'Sign in'}</button>
       </header>
       <OpenClusterBanner cluster={monitor.cluster.data} />

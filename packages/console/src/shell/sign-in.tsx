@@ -1,18 +1,23 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { isBareRootSecret } from '../../../../src/shared/protocol/tokens.js';
-import { ErrorNotice, Notice } from '../ui/notice.js';
+import { nameOf } from '../session/owner.js';
+import type { Session } from '../session/session.js';
+import { hasDrafts } from '../session/unsaved.js';
+import { ActionError, Notice } from '../ui/notice.js';
 import { useAction } from '../ui/use-action.js';
 import { ProviderButtons } from './provider-buttons.js';
 
 interface SignInProps {
   readonly onToken: (token: string) => Promise<void>;
   readonly onCancel?: () => void;
-  readonly isExpired?: boolean;
+  /** The session behind the form. */
+  readonly former?: Session;
 }
 
 /** A modal dialog, so that it also covers any dialog that was open when the token expired. */
-export function SignIn({ onToken, onCancel, isExpired = false }: SignInProps): VNode {
+export function SignIn({ onToken, onCancel, former }: SignInProps): VNode {
+  const isExpired = former?.isExpired === true;
   const dialog = useRef<HTMLDialogElement>(null);
   const input = useRef<HTMLInputElement>(null);
   const { isBusy, error, run } = useAction();
@@ -28,8 +33,15 @@ export function SignIn({ onToken, onCancel, isExpired = false }: SignInProps): V
         <h1 class="brand">Sign in to raftdb</h1>
         {isExpired && (
           <Notice tone="warning" title="Your session has ended">
-            The token has expired or was revoked, or the cluster now requires one. Unsaved edits are kept.
+            The token has expired or was revoked, or the cluster now requires one.
           </Notice>
+        )}
+        {hasDrafts() && (
+          <p>
+            {former?.identity
+              ? `Unsaved edits are kept only if you sign in as ${nameOf(former.identity)} again, with the same permissions.`
+              : 'Signing in discards your unsaved edits.'}
+          </p>
         )}
         <ProviderButtons run={run} />
         <label class="field">
@@ -42,7 +54,7 @@ export function SignIn({ onToken, onCancel, isExpired = false }: SignInProps): V
             Others on the network can read the token.
           </Notice>
         )}
-        <ErrorNotice error={error} />
+        <ActionError error={error} />
         <button class="primary" aria-disabled={isBusy}>
           Sign in
         </button>

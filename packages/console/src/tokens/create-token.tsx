@@ -6,7 +6,7 @@ import { useSession } from '../session/session.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Select, TextInput } from '../ui/fields.js';
-import { ErrorNotice } from '../ui/notice.js';
+import { ActionError } from '../ui/notice.js';
 import { useAction } from '../ui/use-action.js';
 
 interface RuleForm {
@@ -49,7 +49,12 @@ export function CreateTokenDialog({
     return <SecretDialog created={created} onClose={onClose} />;
   }
   return (
-    <Dialog title="New token" submit={{ label: 'Create token', run }} onClose={onClose}>
+    <Dialog
+      title="New token"
+      isDirty={rules.some((rule) => rule.name !== '')}
+      submit={{ label: 'Create token', run }}
+      onClose={onClose}
+    >
       <div class="row fill">
         <TextInput label="Name" required value={name} onValue={setName} />
         <TextInput label="Time to live (optional)" placeholder="Such as 12h or 90d" value={ttl} onValue={setTtl} />
@@ -184,7 +189,7 @@ function SecretDialog({ created, onClose }: Closable & { readonly created: Creat
           </button>
         )}
       </div>
-      <ErrorNotice error={error} />
+      <ActionError error={error} />
     </Dialog>
   );
 }

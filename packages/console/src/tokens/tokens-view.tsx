@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import type { TokenInfo, TokenList, TokenRule } from 'raftdb-client';
 import { formatTime } from '../lib/format.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
+import { useRemembered } from '../session/use-remembered.js';
 import { Dialog, DialogButton } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { TextInput } from '../ui/fields.js';
@@ -68,7 +68,7 @@ export function TokensView(): VNode {
 
 function AllTokens(): VNode {
   const { client } = useSession();
-  const [filter, setFilter] = useState('');
+  const [filter, setFilter] = useRemembered('Tokens filter');
   const poll = usePoll((signal) => client.request<TokenList>('GET', '/token?level=stale', { signal }), [], 5000);
   const Actions = (token: TokenInfo): VNode | false =>
     token.id !== 'root' && (

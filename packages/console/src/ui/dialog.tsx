@@ -1,6 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { ErrorNotice } from './notice.js';
+import { draftMap } from '../session/unsaved.js';
+import { ActionError } from './notice.js';
 import { useAction } from './use-action.js';
 import type { Action } from './use-action.js';
 
@@ -11,6 +12,8 @@ export interface Closable {
 interface DialogProps extends Closable {
   readonly title: string;
   readonly isWide?: boolean;
+  /** It has input that is costly to type again, so Escape asks first, and so does leaving the page. */
+  readonly isDirty?: boolean;
   /** Without it the dialog only informs. */
   readonly submit?: {
     readonly label: string;
@@ -25,24 +28,34 @@ interface DialogProps extends Closable {
   readonly children: ComponentChildren;
 }
 
+const dirtyDialogs = draftMap<true>();
+
 /** A modal form. The browser traps the focus, and returns it on closing. */
-export function Dialog({ title, isWide = false, submit, onClose, children }: DialogProps): VNode {
+export function Dialog({ title, isWide = false, isDirty = false, submit, onClose, children }: DialogProps): VNode {
   const element = useRef<HTMLDialogElement>(null);
   const titleId = useId();
   const action = useAction();
   const { isBusy, error, run } = action;
   const mustStay = isBusy && submit?.isCancellable !== true;
+  const show = (): void => element.current?.showModal();
   useLayoutEffect(() => {
     const dialog = element.current;
-    dialog?.showModal();
+    show();
     return () => dialog?.close();
   }, []);
+  useLayoutEffect(() => {
+    if (isDirty) {
+      dirtyDialogs.set(titleId, true);
+    }
+    return () => dirtyDialogs.delete(titleId);
+  }, [isDirty]);
   const onCancel = (event: Event): void => {
     // A file input also fires `cancel`, when its chooser is dismissed.
     if (event.target !== event.currentTarget) {
       return;
     }
-    if (mustStay && event.cancelable) {
+    // A repeated Escape cannot be prevented, so `show` then opens the dialog again.
+    if ((mustStay && event.cancelable) || (isDirty && !confirm('Discard what you have entered?'))) {
       event.preventDefault();
     } else {
       onClose();
@@ -53,11 +66,11 @@ export function Dialog({ title, isWide = false, submit, onClose, children }: Dia
     run(() => submit?.run());
   };
   return (
-    <dialog ref={element} class={isWide ? 'wide' : ''} aria-labelledby={titleId} onCancel={onCancel}>
+    <dialog ref={element} class={isWide ? 'wide' : ''} aria-labelledby={titleId} onCancel={onCancel} onClose={show}>
       <form class="stack" onSubmit={onSubmit}>
         <h2 id={titleId}>{title}</h2>
         {children}
-        <ErrorNotice error={error}>{submit?.remedy?.(action)}</ErrorNotice>
+        <ActionError error={error}>{submit?.remedy?.(action)}</ActionError>
         <div class="row end">
           <button type="button" disabled={mustStay} onClick={onClose}>
             {submit ? 'Cancel' : 'Close'}

@@ -1,4 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { describeError } from '../lib/errors.js';
 import { visibleText } from '../lib/visible-text.js';
 import type { PollState } from '../session/use-poll.js';
@@ -24,13 +25,13 @@ export function Notice({ tone, title, children }: Message & { readonly tone: Ton
   );
 }
 
-export function ErrorNotice({
-  error,
-  children,
-}: {
+interface ErrorProps {
   readonly error: Error | undefined;
   readonly children?: ComponentChildren;
-}): VNode | null {
+}
+
+/** For the error of a poll. It never scrolls, because it recurs while the user is elsewhere on the page. */
+export function ErrorNotice({ error, children }: ErrorProps): VNode | null {
   if (error === undefined) {
     return null;
   }
@@ -39,6 +40,30 @@ export function ErrorNotice({
     <Notice tone="critical" title={visibleText(title)}>
       {visibleText(detail)} {children}
     </Notice>
+  );
+}
+
+/** For the error of something that the user has asked for. */
+export function ActionError(props: ErrorProps): VNode | undefined {
+  return (
+    props.error && (
+      <Outcome of={props.error}>
+        <ErrorNotice {...props} />
+      </Outcome>
+    )
+  );
+}
+
+/** Scrolls into the window whenever `of` changes, so that no action seems to have had no effect. */
+export function Outcome({ of, children }: { readonly of: unknown; readonly children: ComponentChildren }): VNode {
+  const element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    element.current?.scrollIntoView({ block: 'nearest' });
+  }, [of]);
+  return (
+    <div ref={element} class="outcome">
+      {children}
+    </div>
   );
 }
 

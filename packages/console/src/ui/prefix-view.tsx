@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import { visibleText } from '../lib/visible-text.js';
 import { useSession } from '../session/session.js';
+import { useRemembered } from '../session/use-remembered.js';
 import { Select, TextInput } from './fields.js';
 import type { IconName } from './icon.js';
 import { Empty } from './notice.js';
@@ -16,8 +16,8 @@ interface PrefixViewProps {
 
 /** A list with a filter by prefix. If the token may read only parts of that prefix, the user chooses among them. */
 export function PrefixView({ title, icon, initialFilter = '', children }: PrefixViewProps): VNode {
-  const [filter, setFilter] = useState(initialFilter);
-  const [chosen, setChosen] = useState('');
+  const [filter, setFilter] = useRemembered(`${title} filter`, initialFilter);
+  const [chosen, setChosen] = useRemembered(`${title} scope`);
   const { prefixes } = useSession().permissions.scope(filter);
   const prefix = prefixes.includes(chosen) ? chosen : prefixes[0];
   return (

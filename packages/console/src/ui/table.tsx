@@ -56,7 +56,7 @@ export function Pager<Cursor>({
   pages: { trail, setTrail },
   next,
 }: {
-  readonly pages: Pages<Cursor>;
+  readonly pages: Omit<Pages<Cursor>, 'cursor'>;
   readonly next: Cursor | null;
 }): VNode | null {
   if (trail.length === 0 && next === null) {
@@ -89,13 +89,15 @@ export function Pager<Cursor>({
 
 /** For lists that the API returns whole. */
 export function PagedTable<Row>(table: TableProps<Row>): VNode {
-  const pages = usePages<number>();
-  const from = pages.cursor ?? 0;
+  const { trail: asked, setTrail } = usePages<number>();
+  // The list may have shrunk.
+  const trail = asked.filter((first) => first < table.rows.length);
+  const from = trail.at(-1) ?? 0;
   const until = from + rowsPerPage;
   return (
     <>
       <Table {...table} rows={table.rows.slice(from, until)} />
-      <Pager pages={pages} next={until < table.rows.length ? until : null} />
+      <Pager pages={{ trail, setTrail }} next={until < table.rows.length ? until : null} />
     </>
   );
 }

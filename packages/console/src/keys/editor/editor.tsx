@@ -5,7 +5,7 @@ import { indented, isJson, requireJson } from '../../lib/json-text.js';
 import { typeOf } from '../../lib/value.js';
 import { useSession } from '../../session/session.js';
 import { Select, TextInput } from '../../ui/fields.js';
-import { ErrorNotice, Notice } from '../../ui/notice.js';
+import { ActionError, Notice, Outcome } from '../../ui/notice.js';
 import { useAction } from '../../ui/use-action.js';
 import type { Action } from '../../ui/use-action.js';
 import { UserText } from '../../ui/user-text.js';
@@ -64,14 +64,14 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
       <form class="stack editor" onSubmit={submit} onFocusOut={draft.release}>
         <DraftValue draft={draft} canWrite={canWrite} action={action} />
         {canWrite ? <Controls draft={draft} action={action} /> : <WhyReadOnly lock={stored?.lock} />}
-        <ErrorNotice error={action.error}>
+        <ActionError error={action.error}>
           <SaveAsText
             error={action.error}
             onClick={() => {
               review('text');
             }}
           />
-        </ErrorNotice>
+        </ActionError>
         {!action.isBusy && <EditState draft={draft} stored={stored} result={result} />}
       </form>
       {isReviewing && <ReviewDialog name={name} edit={draft.edit} onSave={save} onClose={closeDialog} />}
@@ -227,5 +227,9 @@ function EditState({
     );
   }
   const isSaved = result?.kind === 'saved' && result.revision === revision && !draft.isDirty;
-  return isSaved ? <Notice tone="good" title={`Saved as revision ${formatCount(revision)}`} /> : null;
+  return isSaved ? (
+    <Outcome of={result}>
+      <Notice tone="good" title={`Saved as revision ${formatCount(revision)}`} />
+    </Outcome>
+  ) : null;
 }

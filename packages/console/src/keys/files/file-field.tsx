@@ -5,7 +5,7 @@ import { decodeUtf8 } from '../../../../client/src/values/bytes.js';
 import { formatBytes } from '../../lib/format.js';
 import { isJson } from '../../lib/json-text.js';
 import { Select } from '../../ui/fields.js';
-import { ErrorNotice } from '../../ui/notice.js';
+import { ActionError } from '../../ui/notice.js';
 import type { Write } from '../stored-key.js';
 
 export type Upload = Pick<Write, 'value' | 'file'>;
@@ -80,7 +80,7 @@ export function FileField({ label, prefersJson = false, onUpload }: FileFieldPro
           />
         )}
       </div>
-      <ErrorNotice error={error} />
+      <ActionError error={error} />
     </>
   );
 }
