@@ -286,8 +286,7 @@ export default {
       from: { path: '^packages/console/src/' },
       to: {
         path: '^src/|^packages/(cli|client)/src/',
-        pathNot:
-          '^src/shared/protocol/(concealed|json-pointer|rollback|tokens)|^src/shared/rules/open-prefix|^packages/client/src/values/(bytes|bigint-json)',
+        pathNot: '^src/shared/(protocol|rules)/|^packages/client/src/values/(bytes|bigint-json)',
       },
     },
     { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },

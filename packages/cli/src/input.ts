@@ -19,11 +19,6 @@ export function isYaml(file: string, text: string): boolean {
   return /\.ya?ml$/i.test(file) || !(/\.json[c5]?$/i.test(file) || /^\s*[{[]/.test(text));
 }
 
-/** `app` means `app/`, and so excludes `app2/`. The empty prefix is the root. */
-export function asFolder(prefix: string): string {
-  return prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
-}
-
 export function standardInput(): AsyncIterable<Uint8Array> {
   // Node presents a directory as an empty stream.
   if (fstatSync(0).isDirectory()) {

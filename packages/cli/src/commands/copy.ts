@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { asFolder, nameAt } from '../../../../src/shared/rules/folders.js';
 import { CopyError, copyKeys, copyLimits } from '../../../client/src/index.js';
 import type { CopyRequest } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
@@ -7,7 +8,6 @@ import { Doubts } from '../confirm.js';
 import type { ConfirmFlags } from '../confirm.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { copyHelp, moveHelp } from '../help/keys.js';
-import { asFolder } from '../input.js';
 import { warnOfSideEffects } from '../import-export/copy-warnings.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
@@ -40,7 +40,7 @@ function requestOf({ from, to, move }: CopyRequest, { prefix, overwrite, inSteps
   if (prefix === true) {
     return { from: asFolder(from), to: asFolder(to), move, prefix, overwrite, inSteps };
   }
-  return { from, to: to.endsWith('/') ? to + from.slice(from.lastIndexOf('/') + 1) : to, move, overwrite };
+  return { from, to: nameAt({ from, to }), move, overwrite };
 }
 
 /** `raftctl cp` and `raftctl mv`. */

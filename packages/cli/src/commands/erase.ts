@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { Cluster } from '../../../../src/shared/protocol/cluster.js';
+import type { EraseProgress } from '../../../../src/shared/protocol/erase-progress.js';
 import { keyEraseLevel } from '../../../../src/shared/rules/erase-level.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { warningLine } from '../cluster-warnings.js';
@@ -10,7 +11,6 @@ import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
 import { eraseHelp } from '../help/keys.js';
 import { inLine } from '../output/escape.js';
 import { awaitErase } from '../recovery/await-erase.js';
-import type { EraseProgress } from '../recovery/await-erase.js';
 import { newestChange } from '../recovery/newest-change.js';
 
 interface EraseFlags {

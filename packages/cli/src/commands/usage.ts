@@ -1,6 +1,8 @@
+import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
 import { sizeText } from '../../../../src/shared/lib/size-text.js';
 import type { FolderUsage, PrefixLimit, UsageReport } from '../../../../src/shared/protocol/usage.js';
+import { limitBound } from '../../../../src/shared/rules/limit-amount.js';
 import { whyRuleIsDoubtful } from '../../../../src/shared/rules/open-prefix.js';
 import type { ReadOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
@@ -8,7 +10,6 @@ import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { duHelp, limitSetHelp } from '../help/usage.js';
 import { levelOption, wholeNumber } from '../input.js';
-import { limitAmount } from '../limit-amounts.js';
 import { deleteLimit, limitCell, limitReport, listLimits, putLimit, readUsage } from '../limits.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
@@ -37,8 +38,13 @@ export function addUsageCommands(program: Command): void {
   const limit = program.command('limit').alias('limits').description('limit the bytes and keys of a prefix');
   const bound =
     (of: 'bytes' | 'keys') =>
-    (text: string): SetFlags['maxBytes'] =>
-      text.toLowerCase() === 'none' ? 'none' : limitAmount(text, of);
+    (text: string): SetFlags['maxBytes'] => {
+      try {
+        return limitBound(text, of) ?? 'none';
+      } catch (error) {
+        throw new InvalidArgumentError((error as RangeError).message);
+      }
+    };
   limit
     .command('set <prefix>')
     .description('set or change a limit; a bound that you leave out stays')

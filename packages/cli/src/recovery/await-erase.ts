@@ -1,19 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, ClusterWarnings, Warning } from '../../../../src/shared/protocol/cluster.js';
-import type { RaftdbClient } from '../../../client/src/index.js';
+import { surveyErase } from '../../../../src/shared/protocol/erase-progress.js';
+import type { EraseProgress } from '../../../../src/shared/protocol/erase-progress.js';
 import type { Context } from '../command.js';
 import { inLine } from '../output/escape.js';
-
-export interface EraseProgress {
-  /** The members that may still have the values in their files, or do not report. */
-  readonly unfinished: readonly string[];
-  readonly remnants: readonly Warning[];
-}
-
-interface Survey extends EraseProgress {
-  /** `settled`: all have finished or need an operator. `unknown`: the node has not loaded its data, and so knows no members. */
-  readonly state: 'settled' | 'working' | 'heldUp' | 'unknown';
-}
 
 const pollMs = 250;
 const noteMs = 20_000;
@@ -35,7 +24,7 @@ export async function awaitErase(
   let [workingMs, notedMs] = [startMs, startMs];
   const finished = new Set<string>();
   for (;;) {
-    const { state, ...progress } = await survey(client, index, finished);
+    const { state, ...progress } = await surveyErase(client, index, finished);
     const nowMs = performance.now();
     workingMs = state === 'working' ? nowMs : workingMs;
     const endMs =
@@ -52,26 +41,4 @@ export async function awaitErase(
     }
     await sleep(pollMs);
   }
-}
-
-/** @param finished - Gets the members that have finished, because a later erase gives them new remnants. */
-async function survey(client: RaftdbClient, index: number, finished: Set<string>): Promise<Survey> {
-  const [{ members }, { storage, warnings }] = await Promise.all([
-    client.request<Cluster>('GET', '/cluster'),
-    client.request<ClusterWarnings>('GET', '/cluster/warnings'),
-  ]);
-  const remnants = warnings.filter(({ code, member }) => code === 'REMNANTS' && !finished.has(member));
-  const purged = storage.filter(({ erasedIndex }) => erasedIndex >= index);
-  for (const { member, hasRemnants } of purged) {
-    if (!hasRemnants && !remnants.some((warning) => warning.member === member)) {
-      finished.add(member);
-    }
-  }
-  const unfinished = members.map(({ id }) => id).filter((id) => !finished.has(id));
-  const areAllAmong = (some: typeof storage): boolean =>
-    unfinished.every((id) => some.some(({ member }) => member === id));
-  if (areAllAmong(purged.filter(({ needsOperator }) => needsOperator === true))) {
-    return { unfinished, remnants, state: members.length === 0 ? 'unknown' : 'settled' };
-  }
-  return { unfinished, remnants, state: remnants.length === 0 && areAllAmong(storage) ? 'working' : 'heldUp' };
 }

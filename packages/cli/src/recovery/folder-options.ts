@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
+import { asFolder } from '../../../../src/shared/rules/folders.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { asFolder } from '../input.js';
 import type { WriteFlags } from '../trees/write-tree.js';
 
 export interface RecoveryFlags extends WriteFlags {

@@ -1,6 +1,6 @@
 import type { LimitStatus } from '../../../../src/shared/protocol/usage.js';
+import { limitAmount } from '../../../../src/shared/rules/limit-amount.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
-import { limitAmount } from '../limit-amounts.js';
 import { deleteLimit, limitReport, listLimits, OldNodeFailure, putLimit } from '../limits.js';
 
 /** An entry of the chart's `prefixLimits`. */

@@ -1,8 +1,8 @@
+import { asFolder } from '../../../../src/shared/rules/folders.js';
 import type { Context } from '../command.js';
 import { Doubts } from '../confirm.js';
 import type { ConfirmFlags } from '../confirm.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { asFolder } from '../input.js';
 import { isExport } from '../import-export/entry.js';
 import { failIfLost, isLost } from '../import-export/lost-keys.js';
 import { deeperFolder } from './deeper-folder.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { limitAmount } from './limit-amounts.js';
+import { limitAmount } from './limit-amount.js';
 
 test.each([
   ['1048576', 2 ** 20],

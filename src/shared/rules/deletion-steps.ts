@@ -1,8 +1,14 @@
-import type { Deletion } from '../../../../src/shared/protocol/answers.js';
-import { transactionOperationsMax } from '../../../../src/shared/rules/limits.js';
+import { transactionOperationsMax } from './limits.js';
+
+/** As a listing of deleted keys has it. */
+interface Deletion {
+  readonly revision: number;
+  readonly time: string | null;
+  readonly token: string | null;
+}
 
 /** The deletions of one revision. */
-interface Step extends Omit<Deletion, 'key'> {
+interface Step extends Deletion {
   readonly keyCount: number;
 }
 
