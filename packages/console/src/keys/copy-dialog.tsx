@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { CopyError, copyKeys, copyLimits } from 'raftdb-client';
+import { asFolder, nameAt } from '../../../../src/shared/rules/folders.js';
 import { asError, describeError } from '../lib/errors.js';
 import { formatBytes, formatCount, plural } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
@@ -13,7 +14,9 @@ import type { Closable } from '../ui/dialog.js';
 import { Checkbox, TextInput } from '../ui/fields.js';
 import { Notice } from '../ui/notice.js';
 import type { Action } from '../ui/use-action.js';
+import { useSteps } from '../ui/use-steps.js';
 import { UserText } from '../ui/user-text.js';
+import { NewNames } from './new-names.js';
 import { drafts } from './editor/drafts.js';
 import type { Selection } from './tree/key-tree.js';
 
@@ -42,23 +45,22 @@ export function CopyButtons({ disabled = false, ...source }: Selection & { reado
 
 function CopyDialog({ kind, name, move, onClose }: CopyProps & Closable): VNode {
   const { client } = useSession();
-  const [typed, setTyped] = useState(name);
+  const [typed, setTyped] = useState(kind === 'folder' ? name.slice(0, -1) : name);
   const [overwrite, setOverwrite] = useState(false);
   const [inSteps, setInSteps] = useState(false);
-  const [progress, setProgress] = useState<{ readonly done: number; readonly total: number } | null>(null);
-  const running = useRef<AbortController>(null);
-  const stop = (): void => running.current?.abort(new Error('Stopped at your request'));
-  useEffect(() => stop, []);
+  const steps = useSteps();
   const prefix = kind === 'folder';
-  const to = prefix ? typed.replace(/[^/]$/, '$&/') : typed;
+  const named = nameAt({ from: name, to: typed });
+  const to = prefix ? asFolder(named) : named;
   const run = async (): Promise<void> => {
-    running.current = new AbortController();
-    const { signal } = running.current;
-    try {
-      await copyKeys(client, { from: name, to, prefix, move, overwrite, inSteps, signal, onProgress: setProgress });
-    } finally {
-      setProgress(null);
-    }
+    await steps.run((signal, report) =>
+      copyKeys(client, {
+        ...{ from: name, to, prefix, move, overwrite, inSteps, signal },
+        onProgress: ({ done, total }) => {
+          report(`${formatCount(done)} of ${plural(total, 'key')} done`);
+        },
+      }),
+    );
     location.hash = hrefOf('keys', prefix ? { prefix: to } : { key: to });
     onClose();
   };
@@ -66,7 +68,11 @@ function CopyDialog({ kind, name, move, onClose }: CopyProps & Closable): VNode 
   return (
     <Dialog title={label} submit={{ label, isDisabled: to === name, run, remedy }} onClose={onClose}>
       <TextInput label="Destination" required={!prefix} value={typed} onValue={setTyped} />
-      <Summary kind={kind} name={name} move={move} to={to} />
+      <p class="muted">
+        Enter the new name, or end with a slash to {move ? 'move' : 'copy'} the {kind} into that folder.
+      </p>
+      {to !== name && <NewNames kind={kind} name={name} to={to} />}
+      <Summary kind={kind} name={name} move={move} />
       <ExposureWarning kind={kind} name={name} to={to} />
       <Checkbox checked={overwrite} onChecked={setOverwrite}>
         Overwrite keys that exist at the destination
@@ -76,24 +82,17 @@ function CopyDialog({ kind, name, move, onClose }: CopyProps & Closable): VNode 
           Allow several steps for a larger folder. Clients see it partly done, and it stays so if interrupted.
         </Checkbox>
       )}
-      {progress && (
-        <Notice tone="neutral" title={`${formatCount(progress.done)} of ${plural(progress.total, 'key')} done`}>
-          <button type="button" class="link" onClick={stop}>
-            Stop
-          </button>
-        </Notice>
-      )}
+      {steps.progress}
     </Dialog>
   );
 }
 
-function Summary({ kind, name, move, to }: CopyProps & { readonly to: string }): VNode {
+function Summary({ kind, name, move }: CopyProps): VNode {
   const keysMax = move ? copyLimits.moveKeysMax : copyLimits.copyKeysMax;
   const hasDraft = [...drafts.keys()].some((key) => (kind === 'key' ? key === name : key.startsWith(name)));
   return (
     <p>
-      This {move ? 'moves' : 'copies'} <UserText text={name} />
-      {to !== name && <> to {to === '' ? 'the top level' : <UserText text={to} />}</>} in one atomic step
+      This {move ? 'moves' : 'copies'} <UserText text={name} /> in one atomic step
       {kind === 'folder' && `, up to ${keysMax} keys and ${formatBytes(copyLimits.bytesMax)}`}. Leases and remaining
       TTLs carry over; history and schemas do not. {hasDraft && <strong>Your unsaved edits are not included.</strong>}
     </p>

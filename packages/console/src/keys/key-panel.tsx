@@ -9,18 +9,18 @@ import { Concealment } from '../schemas/concealment.js';
 import type { Visibility } from '../schemas/concealment.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
-import { Dialog, DialogButton } from '../ui/dialog.js';
-import type { Closable } from '../ui/dialog.js';
+import { DialogButton } from '../ui/dialog.js';
 import { Facts } from '../ui/figures.js';
 import { Loaded, Notice } from '../ui/notice.js';
-import { UserText } from '../ui/user-text.js';
+import { Tabs } from '../ui/tabs.js';
 import { CopyButtons } from './copy-dialog.js';
-import { drafts } from './editor/drafts.js';
+import { DeleteKeyDialog } from './delete-dialog.js';
 import { Editor } from './editor/editor.js';
 import { DownloadButton } from './files/download-button.js';
 import { UploadDialog } from './files/upload-dialog.js';
+import { EraseDialog } from './history/erase-dialog.js';
 import { History } from './history/history.js';
-import { followKey, isEditable } from './stored-key.js';
+import { followKey, isEditable, pollIntervalMsOf } from './stored-key.js';
 import type { KeyProps, StoredKey } from './stored-key.js';
 
 interface PanelData {
@@ -31,6 +31,10 @@ interface PanelData {
 export function KeyPanel({ name, showsHistory }: { readonly name: string; readonly showsHistory: boolean }): VNode {
   const { client, permissions } = useSession();
   const [intervalMs, setIntervalMs] = useState(1000);
+  const [erasures, setErasures] = useState(0);
+  const onErased = (): void => {
+    setErasures((count) => count + 1);
+  };
   const concealment = useMemo(() => new Concealment(), [client]);
   const load = async (signal: AbortSignal, previous: PanelData | undefined): Promise<PanelData> => {
     const stored = await followKey(client, name, {
@@ -38,11 +42,11 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
       signal,
     });
     const visibilityOf = await concealment.read(client, stored?.modRevision ?? 0, signal);
-    // A large value that keeps changing is costly to send and to lay out.
-    setIntervalMs((stored?.value.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
+    setIntervalMs(pollIntervalMsOf(stored?.value));
     return { stored, visibility: visibilityOf(name) };
   };
   const poll = usePoll(load, [], intervalMs);
+  const tabs = { Value: hrefOf('keys', { key: name }), History: hrefOf('keys', { key: name, tab: 'history' }) };
   return (
     <Loaded poll={poll}>
       {({ stored, visibility }) => {
@@ -56,19 +60,11 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
                 If it was deleted or has expired, its history may still have the value.
               </Notice>
             )}
-            <div class="tabs">
-              <nav class="grow" aria-label="Key">
-                <a href={hrefOf('keys', { key: name })} aria-current={!showsHistory}>
-                  Value
-                </a>
-                <a href={hrefOf('keys', { key: name, tab: 'history' })} aria-current={showsHistory}>
-                  History
-                </a>
-              </nav>
-              <KeyActions {...key} />
-            </div>
+            <Tabs label="Key" tabs={tabs} current={showsHistory ? 'History' : 'Value'}>
+              <KeyActions {...key} onErased={onErased} />
+            </Tabs>
             {showsHistory ? (
-              <History {...key} />
+              <History key={erasures} {...key} />
             ) : (
               <Concealable>
                 <Editor {...key} />
@@ -81,11 +77,11 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
   );
 }
 
-function KeyActions(key: KeyProps): VNode {
+function KeyActions({ onErased, ...key }: KeyProps & { readonly onErased: () => void }): VNode {
   const { name, stored } = key;
   const { permissions } = useSession();
   return (
-    <div class="row actions">
+    <>
       <ConcealButton />
       {stored && <DownloadButton name={name} value={stored.value} />}
       {isEditable(permissions, name, stored) && (
@@ -99,7 +95,15 @@ function KeyActions(key: KeyProps): VNode {
           Delete key
         </DialogButton>
       )}
-    </div>
+      {permissions.isAdmin && (
+        <DialogButton
+          class="link danger"
+          dialog={(close) => <EraseDialog name={name} onErased={onErased} onClose={close} />}
+        >
+          Erase history
+        </DialogButton>
+      )}
+    </>
   );
 }
 
@@ -123,27 +127,4 @@ function KeyFacts({ stored }: { readonly stored: StoredKey }): VNode {
       ),
   };
   return <Facts facts={facts} />;
-}
-
-function DeleteKeyDialog({ name, stored, onWritten, onClose }: KeyProps & Closable): VNode {
-  const { client } = useSession();
-  const [ifRevision] = useState(stored?.modRevision ?? 0);
-  const run = async (): Promise<void> => {
-    await client.delete(name, { ifRevision });
-    drafts.delete(name);
-    onClose();
-    await onWritten();
-  };
-  return (
-    <Dialog title="Delete key" submit={{ label: 'Delete', isDestructive: true, run }} onClose={onClose}>
-      <p>
-        This deletes <UserText text={name} />, unless it has changed since revision {formatCount(ifRevision)}.
-      </p>
-      {stored?.lock !== undefined && (
-        <Notice tone="warning" title="This breaks the lock">
-          Another client can acquire <UserText text={stored.lock} /> at once, while its holder may still be working.
-        </Notice>
-      )}
-    </Dialog>
-  );
 }

@@ -54,7 +54,7 @@ export function KeysView({ query }: { readonly query: URLSearchParams }): VNode 
           {kind === 'key' ? (
             <KeyPanel key={name} name={name} showsHistory={query.get('tab') === 'history'} />
           ) : (
-            <FolderPanel key={name} prefix={name} search={query.get('search') ?? ''} onFilter={setFilter} />
+            <FolderPanel key={name} prefix={name} query={query} onFilter={setFilter} />
           )}
         </section>
       </div>

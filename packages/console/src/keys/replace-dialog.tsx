@@ -6,6 +6,7 @@ import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Checkbox } from '../ui/fields.js';
 import { DiffView } from './history/diff-view.js';
+import { hasVersion } from './history/versions.js';
 import { alreadySaved, isExpiring, saveKey } from './stored-key.js';
 import type { KeyProps, Write } from './stored-key.js';
 
@@ -19,27 +20,42 @@ interface ReplaceProps extends KeyProps, Closable {
   readonly children: ComponentChildren;
 }
 
-/** Compares a value with the stored one, and overwrites only the revision that it shows. */
+/** Compares a value with the stored one, and overwrites only the revision that it shows, unless the user insists after a conflict. */
 export function ReplaceDialog({ title, label, replacement, revision, children, ...key }: ReplaceProps): VNode {
   const { name, stored, onWritten, onClose } = key;
   const { client } = useSession();
   const [base, setBase] = useState(stored);
   /** Null until the replacement turns out to have had a lifetime that it would lose. */
   const [mayBePermanent, setMayBePermanent] = useState<boolean | null>(null);
-  const run = async (): Promise<void> => {
-    if (replacement === null) {
-      return;
+  /** Null until there was a conflict. */
+  const [insists, setInsists] = useState<boolean | null>(null);
+  const checkRollback = async (to: number): Promise<void> => {
+    if (!(await hasVersion(client, name, { revision: to, level: 'consistent' }))) {
+      throw new Error('This value was erased, or is no longer in the history. Nothing was changed.');
     }
-    const needsCheck = revision !== undefined && mayBePermanent !== true && !isExpiring(base);
-    if (needsCheck && (await mayHaveBeenExpiring(client, name, revision))) {
+    if (mayBePermanent !== true && !isExpiring(base) && (await mayHaveBeenExpiring(client, name, to))) {
       setMayBePermanent(false);
       throw new Error(
         'This value may have had a lease or time to live, and would now never expire. Nothing was changed.',
       );
     }
-    const result = await saveKey(client, name, { base, value: replacement.value, file: replacement.file });
+  };
+  const run = async (): Promise<void> => {
+    if (replacement === null) {
+      return;
+    }
+    if (revision !== undefined) {
+      await checkRollback(revision);
+    }
+    const result = await saveKey(client, name, {
+      base,
+      value: replacement.value,
+      file: replacement.file,
+      insists: insists === true,
+    });
     if (result.kind === 'conflict') {
       setBase(result.current);
+      setInsists(result.current && false);
       const advice = alreadySaved(result.current, replacement) ?? 'Check the updated comparison.';
       throw new Error(`The key has changed in the meantime. ${advice}`);
     }
@@ -61,6 +77,11 @@ export function ReplaceDialog({ title, label, replacement, revision, children, .
       )}
       {replacement && (
         <DiffView before={{ title: base ? 'Stored now' : 'Does not exist', value: base?.value }} after={replacement} />
+      )}
+      {insists !== null && (
+        <Checkbox checked={insists} onChecked={setInsists}>
+          Overwrite it even if it changes again
+        </Checkbox>
       )}
     </Dialog>
   );

@@ -35,11 +35,18 @@ export interface Write {
   readonly file?: Uint8Array | undefined;
   /** Without it, the key keeps its lease or its remaining time. */
   readonly lifetime?: Lifetime | undefined;
+  /** Overwrites any later value too. A key that was deleted meanwhile is still a conflict, because it may have had a TTL. */
+  readonly insists?: boolean;
 }
 
 export type SaveResult =
   | { readonly kind: 'saved'; readonly revision: number }
   | { readonly kind: 'conflict'; readonly current: StoredKey | null };
+
+/** A large value is costly to send and to lay out. */
+export function pollIntervalMsOf(value: Value | undefined): number {
+  return (value?.length ?? 0) > 64 * 1024 ? 10_000 : 1000;
+}
 
 /** Reads a key at the serving node. With `known`, which needs permission to list, an unchanged value is not sent again. */
 export async function followKey(
@@ -65,18 +72,18 @@ export async function followKey(
 export async function saveKey(
   client: KeyReader & Pick<RaftdbClient, 'put' | 'putRaw'>,
   name: string,
-  { base, value, file, lifetime }: Write,
+  { base, value, file, lifetime, insists }: Write,
 ): Promise<SaveResult> {
   const sent = sendable(value);
-  const ifRevision = base?.modRevision ?? 0;
   const current = await readKey(client, name, { level: 'consistent' });
-  if ((current?.modRevision ?? 0) !== ifRevision) {
+  const condition = conditionOf(base, current, insists === true);
+  if (condition === null) {
     return { kind: 'conflict', current };
   }
   if (current?.lock !== undefined) {
     throw new Error('This key holds a lock, which a write would break. Nothing was changed.');
   }
-  const options = { ifRevision, ...(lifetime ?? keptLifetime(current)) };
+  const options = lifetime ? { ifRevision: condition.ifRevision, ...lifetime } : condition;
   try {
     const { revision } = await (file ? client.putRaw(name, file, options) : client.put(name, sent, options));
     return { kind: 'saved', revision };
@@ -134,8 +141,19 @@ async function lockHeldBy(
   }
 }
 
-function keptLifetime(stored: StoredKey | null): Pick<PutOptions, 'keepTtl'> {
-  return isExpiring(stored) ? { keepTtl: true } : {};
+/** What overwrites only the base and keeps its lifetime; null if that is already known to fail. */
+function conditionOf(
+  base: StoredKey | null,
+  current: StoredKey | null,
+  insists: boolean,
+): Pick<PutOptions, 'ifRevision' | 'keepTtl'> | null {
+  if (insists && current !== null) {
+    return { ifRevision: '*', keepTtl: true };
+  }
+  const ifRevision = base?.modRevision ?? 0;
+  return (current?.modRevision ?? 0) === ifRevision
+    ? { ifRevision, ...(isExpiring(current) && { keepTtl: true }) }
+    : null;
 }
 
 export function isExpiring(stored: StoredKey | null): boolean {

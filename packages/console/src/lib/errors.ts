@@ -16,7 +16,6 @@ const titles: Partial<Record<ErrorCode, string>> = {
   NOT_READY: 'The node is not ready',
   OVERLOADED: 'The node is overloaded',
   SCHEMA_VIOLATION: 'The value breaks a schema',
-  STORAGE_FULL: 'The store is full',
   TOO_MANY_REQUESTS: 'Too many requests',
   UPGRADE_PENDING: 'Not available until the upgrade is complete',
 };
@@ -53,6 +52,11 @@ export function describeError(error: Error): ErrorText {
         detail: error.message.includes('JWT')
           ? error.message
           : 'It is wrong, has expired or was revoked. Nothing was changed.',
+      };
+    case 'STORAGE_FULL':
+      return {
+        title: error.details.prefix === undefined ? 'The store is full' : 'The folder has reached its limit',
+        detail: error.message,
       };
     case 'VALUE_TOO_LARGE':
       return {

@@ -39,3 +39,15 @@ it('waits as long as a 429 asks, and sends nothing once stopped', async () => {
   await jest.advanceTimersByTimeAsync(60_000);
   expect(load).toHaveBeenCalledTimes(2);
 });
+
+it.each([
+  ['succeeds', () => 'data'],
+  ['fails', () => Promise.reject(new Error('timeout'))],
+])('rests in proportion to a costly load that %s', async (_, result) => {
+  const load = jest.fn(() => new Promise((resolve) => setTimeout(resolve, 500)).then(result));
+  void new Poller({ load, intervalMs: 1000, restFactor: 10, onData: jest.fn(), onError: jest.fn() }).start();
+  await jest.advanceTimersByTimeAsync(5499);
+  expect(load).toHaveBeenCalledTimes(1);
+  await jest.advanceTimersByTimeAsync(1);
+  expect(load).toHaveBeenCalledTimes(2);
+});

@@ -5,6 +5,8 @@ export interface PollerOptions<Data> {
   readonly load: (signal: AbortSignal) => Promise<Data>;
   /** Null: loads until it has succeeded once. */
   readonly intervalMs: number | null;
+  /** The pause after a load is at least this multiple of its duration. */
+  readonly restFactor?: number;
   readonly onData: (data: Data) => void;
   readonly onError: (error: Error) => void;
 }
@@ -24,18 +26,19 @@ export class Poller<Data> {
     const { load, intervalMs, onData, onError } = this.options;
     this.running = new AbortController();
     const { signal } = this.running;
+    const startMs = performance.now();
     try {
       const data = await load(signal);
       signal.throwIfAborted();
       if (intervalMs !== null) {
         // On the beat of the clock, so that all pollers of the page share one repaint.
         const untilBeatMs = intervalMs - (Date.now() % intervalMs);
-        this.startAfter(untilBeatMs < intervalMs / 10 ? untilBeatMs + intervalMs : untilBeatMs);
+        this.startAfter(startMs, untilBeatMs < intervalMs / 10 ? untilBeatMs + intervalMs : untilBeatMs);
       }
       onData(data);
     } catch (error) {
       if (!signal.aborted) {
-        this.startAfter(Math.max(intervalMs ?? retryMs, retryAfterMs(error)));
+        this.startAfter(startMs, Math.max(intervalMs ?? retryMs, retryAfterMs(error)));
         onError(asError(error));
       }
     }
@@ -46,8 +49,9 @@ export class Poller<Data> {
     this.running?.abort();
   }
 
-  private startAfter(delayMs: number): void {
-    this.timer = setTimeout(() => void this.start(), delayMs);
+  private startAfter(lastStartMs: number, delayMs: number): void {
+    const restMs = (this.options.restFactor ?? 0) * (performance.now() - lastStartMs);
+    this.timer = setTimeout(() => void this.start(), Math.max(delayMs, restMs));
   }
 }
 

@@ -1,12 +1,12 @@
 /**
  * When the focused element leaves the page, the browser drops the focus, and a screen reader loses its place. This moves it to
- * the heading of the nearest dialog, section or view that is still there.
+ * the heading of the nearest dialog, named section or view that is still there.
  */
 export function keepFocus(): void {
   let last: { readonly element: Element; readonly section: Element | null } | null = null;
   addEventListener('focusin', ({ target }) => {
     const element = target as Element;
-    last = { element, section: element.closest('section') };
+    last = { element, section: element.closest('section[aria-label]') };
   });
   // A click on plain text takes the focus away on purpose.
   addEventListener('pointerup', () => {

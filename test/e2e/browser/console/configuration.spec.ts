@@ -71,7 +71,7 @@ describeWithBrowser('configuration in the web console', () => {
       const { items } = await cluster.client.page('prod');
       expect([items.length, new Set(items.map((item) => item.modRevision)).size]).toEqual([65, 1]);
       await tab.button('Move').click();
-      await tab.dialog.getByRole('textbox').fill('old/');
+      await tab.dialog.getByRole('textbox').fill('old');
       await tab.button('Move folder').click();
       await tab.sees('too large to move atomically');
       await tab.audit('move-refused');
@@ -81,6 +81,33 @@ describeWithBrowser('configuration in the web console', () => {
       await tab.page.getByRole('heading', { name: 'old/' }).waitFor();
       expect([await cluster.client.count('prod/'), await cluster.client.count('old/')]).toEqual([0, 65]);
     });
+  });
+
+  it.each([
+    ['key', 'm/one', 'm/one', 'archive/one'],
+    ['folder', 'team/n/', 'team/n/two', 'archive/n/two'],
+  ])(
+    'moves the %s %s into a destination that ends with a slash, and shows the new name first',
+    async (kind, name, key, moved) => {
+      await cluster.client.put(key, key);
+      const tab = await cluster.open(`keys?${kind === 'key' ? 'key' : 'prefix'}=${name}`);
+      await tab.button('Move').press('Enter');
+      await tab.dialog.getByRole('textbox').fill('archive/');
+      await tab.row(key).getByText(moved).waitFor();
+      await tab.auditEverywhere(`move-${kind}`);
+      await tab.page.keyboard.press('Enter');
+      await tab.dialog.waitFor({ state: 'detached' });
+      expect(await cluster.client.get(moved)).toBe(key);
+    },
+  );
+
+  it('creates no key with the bare name of its folder', async () => {
+    const tab = await cluster.open('keys?prefix=bare/');
+    await tab.button('New key').click();
+    await tab.value.fill('1');
+    await tab.button('Create key').click();
+    await tab.sees('This is the name of a folder');
+    expect(await cluster.client.count('bare/')).toBe(0);
   });
 
   it('moves a key over another only with consent, and reports an unknown outcome', async () => {

@@ -40,7 +40,7 @@ describeWithBrowser('the editor of the web console', () => {
     const startMs = performance.now();
     await tab.value.press('Control+Enter');
     await tab.sees(/In (?!59 min 5[89])\d+ min/);
-    await tab.save('"bob"');
+    await tab.save('bob');
     await tab.sees('Saved as revision');
     const saved = await cluster.client.getItem('app/session');
     expect(saved?.remainingMs).toBeLessThanOrEqual(3_598_000);
@@ -84,7 +84,7 @@ describeWithBrowser('the editor of the web console', () => {
     for (const name of names) {
       const label = name.replace('a/', '').replace('\u202E', 'U+202E').replace('\n', 'U+000A');
       await tab.entry(label).click();
-      await tab.save('"<i>edited</i>"');
+      await tab.save('<i>edited</i>');
       await tab.sees('Saved as revision');
       await tab.follow('History');
       await tab.row('<img src=x>').waitFor();
@@ -103,7 +103,7 @@ describeWithBrowser('the editor of the web console', () => {
     }
     const tab = await cluster.open('keys?key=big');
     await tab.code();
-    await tab.press('Control+End', 'ArrowLeft', 'Backspace', 'w', 'Control+s');
+    await tab.press('Control+End', 'Backspace', 'w', 'Control+s');
     await tab.confirm();
     await tab.sees('Saved as revision');
     expect((await cluster.client.get('big')) === `${value.slice(1)}w`).toBe(true);

@@ -89,7 +89,7 @@ describeWithBrowser('files in the web console', () => {
     const text = '{"2": 12345678901234567890, "1": 1.0}';
     await cluster.exactClient.put('config', rawJson(text));
     const tab = await cluster.open('keys?key=config');
-    await tab.upload(Buffer.concat([Buffer.from('\ufeff'), (await tab.download()).bytes]));
+    await tab.upload((await tab.download()).bytes);
     await tab.sees('The values are identical');
     await cluster.client.put('config', { theirs: true });
     await tab.button('Save file').click();
@@ -100,6 +100,26 @@ describeWithBrowser('files in the web console', () => {
     await tab.dialog.waitFor({ state: 'detached' });
     expect(await cluster.textOf('config')).toBe(text);
   });
+
+  it.each([
+    ['{"a": 1}\n', 'exact', '"{\\"a\\": 1}\\n"'],
+    ['{"a": 1}\n', 'json', '{"a": 1}'],
+    ['\ufeff{"a": 1}', 'json', '{"a": 1}'],
+  ])(
+    'asks whether %j replaces a JSON value as a string or loses bytes, and stores it as %s',
+    async (file, type, text) => {
+      await cluster.client.put('margin', {});
+      const tab = await cluster.open('keys?key=margin');
+      await tab.upload(Buffer.from(file));
+      await tab.sees('A JSON value does not keep the whole file');
+      expect(await tab.button('Save file').isDisabled()).toBe(true);
+      await tab.auditEverywhere('upload-choice');
+      await tab.dialog.getByLabel('Save as').selectOption(type);
+      await tab.button('Save file').click();
+      await tab.dialog.waitFor({ state: 'detached' });
+      expect(await cluster.textOf('margin')).toBe(text);
+    },
+  );
 
   it('uploads to a key that a proxy would change in a path', async () => {
     await withPrefixProxy({ nodeUrl: cluster.url, prefix: '/db' }, async (port) => {

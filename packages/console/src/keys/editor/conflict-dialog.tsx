@@ -1,8 +1,9 @@
 import type { VNode } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { formatCount } from '../../lib/format.js';
 import { Dialog } from '../../ui/dialog.js';
 import type { Closable } from '../../ui/dialog.js';
+import { Checkbox } from '../../ui/fields.js';
 import { DiffView } from '../history/diff-view.js';
 import { alreadySaved } from '../stored-key.js';
 import type { StoredKey, Write } from '../stored-key.js';
@@ -15,11 +16,12 @@ interface ConflictProps extends Closable {
   readonly onSave: (write: Write) => void;
 }
 
-/** Overwriting is conditional too, on the revision that this dialog shows. */
+/** Overwriting is conditional too, on the revision that this dialog shows, unless the user insists. */
 export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProps): VNode {
   const write = useMemo(() => writeOf(draft.edit), [draft.edit]);
+  const [insists, setInsists] = useState(false);
   const run = (): void => {
-    onSave({ ...write, base: current });
+    onSave({ ...write, base: current, insists });
   };
   const discard = (): void => {
     draft.discard();
@@ -40,6 +42,11 @@ export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProp
         }}
         after={{ title: 'Your edit', value: write.value }}
       />
+      {current && (
+        <Checkbox checked={insists} onChecked={setInsists}>
+          Overwrite it even if it changes again
+        </Checkbox>
+      )}
       <p>
         Cancel to continue editing, or{' '}
         <button type="button" class="link" onClick={discard}>

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { contentOf, inMode } from './content.js';
 
 it.each([
-  ['flag', 'one: line', 'json'],
+  ['flag', 'one: line', 'text'],
   ['app.yml', 'one: line', 'yaml'],
   ['app', '\uFEFF# note\r\n\r\nserver:\r\n  port: 80', 'yaml'],
   ['cert', '-----BEGIN CERTIFICATE-----\nMIIB\n', 'text'],

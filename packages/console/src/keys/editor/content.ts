@@ -46,7 +46,7 @@ function modeOfString(name: string, text: string): Mode {
     return 'yaml';
   }
   if (!isMultiLine(text)) {
-    return 'json';
+    return 'text';
   }
   const [firstLine = ''] = /^[^#\s].*/m.exec(text.slice(0, 4096).trimStart()) ?? [];
   return /^(?:---|-|[\w./-]+:)(?: |$)/.test(firstLine) ? 'yaml' : 'text';

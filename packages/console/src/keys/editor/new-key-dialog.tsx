@@ -27,6 +27,9 @@ export function NewKeyDialog({ place, onClose }: Closable & { readonly place: st
   const [ttl, setTtl] = useState('');
   const [refusal, setRefusal] = useState<unknown>();
   const create = async (typed: Content): Promise<void> => {
+    if (name.endsWith('/')) {
+      throw new Error('This is the name of a folder. Add the name of the key after the slash.');
+    }
     const write = { base: null, lifetime: { ttl: ttl.trim() || undefined }, ...(upload ?? { value: jsonOf(typed) }) };
     const result = await saveKey(client, name, write).catch((error: unknown) => {
       setRefusal(error);
@@ -54,7 +57,12 @@ export function NewKeyDialog({ place, onClose }: Closable & { readonly place: st
     setName((typed) => (typed === folderOf(typed) ? typed + fileName : typed));
   };
   return (
-    <Dialog title="New key" submit={{ label: 'Create key', run: () => create(content), remedy }} onClose={onClose}>
+    <Dialog
+      title="New key"
+      isDirty={content.text !== ''}
+      submit={{ label: 'Create key', run: () => create(content), remedy }}
+      onClose={onClose}
+    >
       <TextInput label="Name" placeholder="app/config" required value={name} onValue={setName} />
       {visibleText(name, 'name') !== name && (
         <p class="muted">

@@ -5,16 +5,16 @@ import { decodeUtf8 } from '../../../../client/src/values/bytes.js';
 import { formatBytes } from '../../lib/format.js';
 import { isJson } from '../../lib/json-text.js';
 import { Select } from '../../ui/fields.js';
-import { ActionError } from '../../ui/notice.js';
+import { ActionError, Notice } from '../../ui/notice.js';
 import type { Write } from '../stored-key.js';
 
 export type Upload = Pick<Write, 'value' | 'file'>;
 
 interface FileFieldProps {
   readonly label: string;
-  /** Whether a file that is valid JSON becomes a JSON value by default. */
+  /** Whether a file that is valid JSON becomes a JSON value by default. If that would change the file, the user must choose. */
   readonly prefersJson?: boolean;
-  /** Null: no file is chosen. */
+  /** Null: no file, or no type for it, is chosen. */
   readonly onUpload: (upload: Upload | null, fileName: string) => void;
 }
 
@@ -24,7 +24,7 @@ interface Choice {
   /** Undefined unless the file is UTF-8. */
   readonly text: string | undefined;
   readonly canBeJson: boolean;
-  readonly type: 'exact' | 'json';
+  readonly type: 'exact' | 'json' | 'undecided';
 }
 
 /** No node stores a larger value, so the page need not load such a file into memory. */
@@ -73,13 +73,19 @@ export function FileField({ label, prefersJson = false, onUpload }: FileFieldPro
           <Select
             label="Save as"
             value={choice.type}
-            options={types}
+            options={choice.type === 'undecided' ? [['undecided', 'Choose…'], ...types] : types}
             onValue={(type) => {
               choose({ ...choice, type });
             }}
           />
         )}
       </div>
+      {choice?.canBeJson && choice.type !== 'exact' && hasMargin(choice) && (
+        <Notice tone="warning" title="A JSON value does not keep the whole file">
+          It loses a last line break, other space around it, and a byte order mark. A string keeps every byte, but
+          programs that read the key get a string.
+        </Notice>
+      )}
       <ActionError error={error} />
     </>
   );
@@ -92,10 +98,19 @@ async function readFile(file: File, prefersJson: boolean): Promise<Choice> {
   const bytes = new Uint8Array(await file.arrayBuffer());
   const text = decodeUtf8(bytes) ?? undefined;
   const canBeJson = text !== undefined && isJson(withoutByteOrderMark(text));
-  return { name: file.name, bytes, text, canBeJson, type: canBeJson && prefersJson ? 'json' : 'exact' };
+  const json = hasMargin({ text }) ? 'undecided' : 'json';
+  return { name: file.name, bytes, text, canBeJson, type: canBeJson && prefersJson ? json : 'exact' };
 }
 
-function uploadOf({ bytes, text, type }: Choice): Upload {
+/** `trim` also removes a byte order mark. */
+function hasMargin({ text }: Pick<Choice, 'text'>): boolean {
+  return text !== text?.trim();
+}
+
+function uploadOf({ bytes, text, type }: Choice): Upload | null {
+  if (type === 'undecided') {
+    return null;
+  }
   if (text === undefined) {
     return { value: bytes, file: bytes };
   }

@@ -6,10 +6,18 @@ import { plural } from '../../lib/format.js';
 import { endpoint } from '../../session/connection.js';
 import { useSession } from '../../session/session.js';
 import { usePoll } from '../../session/use-poll.js';
+import { DialogButton } from '../../ui/dialog.js';
 import { Notice } from '../../ui/notice.js';
+import { RestoreDialog } from '../deleted/restore-dialog.js';
+
+interface NoticeProps {
+  readonly prefix: string;
+  readonly result: Deleted;
+  readonly onRestored: () => void;
+}
 
 /** Reports the deletion of a folder, and how to undo it for as long as the history allows that. */
-export function DeletedNotice({ prefix, result }: { readonly prefix: string; readonly result: Deleted }): VNode {
+export function DeletedNotice({ prefix, result, onRestored }: NoticeProps): VNode {
   const { client } = useSession();
   const revision = result.revision - 1;
   const { error } = usePoll(
@@ -26,8 +34,14 @@ export function DeletedNotice({ prefix, result }: { readonly prefix: string; rea
       </>
     ) : (
       <>
-        To undo (except keys with a lease or TTL)
-        {result.deleted > treeKeysMax && `, run this for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
+        <DialogButton
+          class="link"
+          dialog={(close) => <RestoreDialog kind="folder" name={prefix} onRestored={onRestored} onClose={close} />}
+        >
+          Undo
+        </DialogButton>{' '}
+        restores them, except keys with a lease or TTL. So does this command
+        {result.deleted > treeKeysMax && `, for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
         <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
       </>
     );

@@ -1,15 +1,14 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { formatCount, plural } from '../../lib/format.js';
+import { plural } from '../../lib/format.js';
 import { hrefOf } from '../../lib/route.js';
 import { useSession } from '../../session/session.js';
-import { usePoll } from '../../session/use-poll.js';
 import { TextInput } from '../../ui/fields.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { PagedTable } from '../../ui/table.js';
-import { UserText } from '../../ui/user-text.js';
 import { KeyLink } from '../key-link.js';
-import { continueSearch, namesPerStep, newSearch } from './search.js';
+import { newSearch, presentKeys } from './search.js';
+import { useSearch } from './use-search.js';
 
 interface SearchProps {
   readonly prefix: string;
@@ -47,44 +46,24 @@ export function SearchForm({ prefix, text, onRepeat }: SearchProps & { readonly 
 }
 
 export function SearchResults({ prefix, text }: SearchProps): VNode {
-  const { client, permissions } = useSession();
-  const [from, setFrom] = useState(() => newSearch(permissions.scope(prefix), text));
-  const { data, error } = usePoll<typeof from>(
-    async (signal, done) => done ?? continueSearch(client, from, signal),
-    [from],
-    null,
-  );
-  const search = data ?? from;
-  const { matches, searched, last, ranges } = search;
-  const isPartial = ranges.length > 0 && last !== '';
-  const result = `${plural(matches.length, 'match', 'matches')} in ${isPartial ? 'the first ' : ''}${plural(searched, 'name')}`;
+  const { permissions } = useSession();
+  const { poll, search, rest } = useSearch(() => newSearch(presentKeys, permissions.scope(prefix), text));
+  const { matches, searched } = search;
+  const result = `${plural(matches.length, 'match', 'matches')} in ${rest ? 'the first ' : ''}${plural(searched, 'name')}`;
   return (
     <>
-      <ErrorNotice error={error} />
-      <Notice tone={isPartial ? 'warning' : 'neutral'} title={data ? result : 'Searching…'}>
+      <ErrorNotice error={poll.error} />
+      <Notice tone={rest ? 'warning' : 'neutral'} title={poll.data ? result : 'Searching…'}>
         {!permissions.canList(prefix) && <p>The search covers only what your token can read.</p>}
-        {isPartial && (
-          <p>
-            Names after <UserText text={last} /> have not been searched.{' '}
-            <button
-              class="link"
-              aria-disabled={!data}
-              onClick={() => {
-                setFrom(search);
-              }}
-            >
-              Search the next {formatCount(namesPerStep)}
-            </button>
-          </p>
-        )}
+        {rest}
       </Notice>
       {matches.length > 0 && (
         <div class="card">
           <PagedTable
             label="Matches"
             rows={matches}
-            keyOf={(name) => name}
-            columns={{ Key: (name) => <KeyLink name={name} /> }}
+            keyOf={({ key }) => key}
+            columns={{ Key: ({ key }) => <KeyLink name={key} /> }}
           />
         </div>
       )}

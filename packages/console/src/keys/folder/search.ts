@@ -6,16 +6,30 @@ export const namesPerStep = 20_000;
 const namesPerRequest = 2000;
 
 /** A single key, or the keys with a prefix. */
-interface Range {
+export interface Range {
   readonly kind: 'key' | 'prefix';
   readonly name: string;
-  readonly after?: string;
+  readonly after?: string | undefined;
 }
 
-export interface Search {
-  readonly isMatch: (name: string) => boolean;
-  readonly matches: readonly string[];
+interface Named {
+  readonly key: string;
+}
+
+/** Reads one page of a range. */
+export type Source<Entry> = (
+  client: RaftdbClient,
+  range: Range,
+  signal: AbortSignal,
+) => Promise<{ readonly entries: readonly Entry[]; readonly next: string | null }>;
+
+export interface Search<Entry extends Named> {
+  readonly source: Source<Entry>;
+  readonly isMatch: (entry: Entry) => boolean;
+  readonly matches: readonly Entry[];
   readonly searched: number;
+  /** A range had several pages. */
+  readonly isLarge: boolean;
   /** Every readable name up to this one was searched. */
   readonly last: string;
   /** What remains, in the order of the store. */
@@ -23,50 +37,57 @@ export interface Search {
 }
 
 /** Looks for a substring, whatever its case and Unicode composition. */
-export function newSearch({ prefixes, keys }: Scope, text: string): Search {
+export function newSearch<Entry extends Named>(
+  source: Source<Entry>,
+  { prefixes, keys }: Scope,
+  text: string,
+): Search<Entry> {
   const wanted = folded(text);
   const ranges = [
     ...prefixes.map((name): Range => ({ kind: 'prefix', name })),
     ...keys.map((name): Range => ({ kind: 'key', name })),
   ].sort((one, other) => compareNames(one.name, other.name));
-  return { isMatch: (name) => folded(name).includes(wanted), matches: [], searched: 0, last: '', ranges };
+  const isMatch = ({ key }: Entry): boolean => folded(key).includes(wanted);
+  return { source, isMatch, matches: [], searched: 0, isLarge: false, last: '', ranges };
 }
 
-/** Searches up to {@link namesPerStep} more names. Each request sees the state of its own moment. */
-export async function continueSearch(client: RaftdbClient, from: Search, signal: AbortSignal): Promise<Search> {
+/**
+ * Searches about {@link namesPerStep} more names. Each request sees the state of its own moment. The names that a node steps over do not
+ * count: they are those of deleted keys, which its history bounds.
+ */
+export async function continueSearch<Entry extends Named>(
+  client: RaftdbClient,
+  from: Search<Entry>,
+  signal: AbortSignal,
+): Promise<Search<Entry>> {
   let search = from;
-  let namesLeft = namesPerStep;
-  while (namesLeft > 0 && search.ranges[0]) {
+  while (search.searched - from.searched < namesPerStep && search.ranges[0]) {
     const range = search.ranges[0];
-    const pageSize = Math.min(namesLeft, namesPerRequest);
-    const { names, next } = await readNames(client, range, { pageSize, signal });
-    // A short page that is not the last counts in full: the node has stepped over deleted keys.
-    namesLeft -= next === null ? names.length : pageSize;
+    const { entries, next } = await search.source(client, range, signal);
     search = {
       ...search,
-      matches: [...search.matches, ...names.filter(search.isMatch)],
-      searched: search.searched + names.length,
-      last: next ?? names.at(-1) ?? search.last,
+      matches: [...search.matches, ...entries.filter(search.isMatch)],
+      searched: search.searched + entries.length,
+      isLarge: search.isLarge || next !== null,
+      last: next ?? entries.at(-1)?.key ?? search.last,
       ranges: next === null ? search.ranges.slice(1) : search.ranges.with(0, { ...range, after: next }),
     };
   }
   return search;
 }
 
+/** The keys that exist. */
+export const presentKeys: Source<Named> = async (client, { kind, name, after }, signal) => {
+  const options = { level: 'stale', signal } as const;
+  if (kind === 'key') {
+    // The permission for a single key does not allow a listing.
+    return { entries: (await client.getItem(name, options)) ? [{ key: name }] : [], next: null };
+  }
+  const { items, next } = await client.page(name, { ...options, after, pageSize: namesPerRequest, keysOnly: true });
+  return { entries: items, next };
+};
+
 /** Lower case would depend on a letter's place in its word, as with the Greek sigma. */
 function folded(text: string): string {
   return text.toUpperCase().normalize();
-}
-
-async function readNames(
-  client: RaftdbClient,
-  { kind, name, after }: Range,
-  { pageSize, signal }: { readonly pageSize: number; readonly signal: AbortSignal },
-): Promise<{ readonly names: readonly string[]; readonly next: string | null }> {
-  if (kind === 'key') {
-    // The permission for a single key does not allow a listing.
-    return { names: (await client.getItem(name, { level: 'stale', signal })) ? [name] : [], next: null };
-  }
-  const { items, next } = await client.page(name, { after, pageSize, keysOnly: true, level: 'stale', signal });
-  return { names: items.map(({ key }) => key), next };
 }

@@ -9,18 +9,25 @@ import { Empty, Loaded } from '../../ui/notice.js';
 import { Pager, usePages } from '../../ui/table.js';
 import { DownloadButton } from '../files/download-button.js';
 import { ReplaceDialog } from '../replace-dialog.js';
-import { isEditable } from '../stored-key.js';
+import { isEditable, pollIntervalMsOf } from '../stored-key.js';
 import type { KeyProps } from '../stored-key.js';
 import { DiffView } from './diff-view.js';
 import type { Side } from './diff-view.js';
-import { readVersions } from './versions.js';
+import { hasVersion, readVersions } from './versions.js';
 import type { Version, Versions } from './versions.js';
 
-/** The list holds still while it is read: newer changes are offered, not inserted. */
+/** The list holds still while it is read: newer changes are offered, not inserted. Changes that the store has lost go at once. */
 export function History({ name, stored, onWritten }: KeyProps): VNode {
   const { client } = useSession();
   const pages = usePages<number>();
-  const load = async (signal: AbortSignal): Promise<Versions> => {
+  const [reloads, setReloads] = useState(0);
+  const [intervalMs, setIntervalMs] = useState(1000);
+  const load = async (signal: AbortSignal, shown: Versions | undefined): Promise<Versions> => {
+    const oldest = shown?.older ?? shown?.versions.at(-1);
+    setIntervalMs(pollIntervalMsOf(oldest?.value));
+    if (shown && oldest && (await hasVersion(client, name, { revision: oldest.revision, level: 'stale', signal }))) {
+      return shown;
+    }
     const page = await readVersions(client, name, { before: pages.cursor, signal });
     // The panel must decide whether to conceal a newer value before it is shown here.
     if ((page.versions[0]?.revision ?? 0) > (stored?.modRevision ?? 0)) {
@@ -28,11 +35,11 @@ export function History({ name, stored, onWritten }: KeyProps): VNode {
     }
     return page;
   };
-  const poll = usePoll(load, [pages.cursor], null);
+  const poll = usePoll(load, [pages.cursor, reloads], intervalMs);
   const showLatest = async (): Promise<void> => {
-    pages.setTrail([]);
     await onWritten();
-    await poll.refresh();
+    pages.setTrail([]);
+    setReloads((count) => count + 1);
   };
   const last = poll.data?.versions.at(-1);
   return (

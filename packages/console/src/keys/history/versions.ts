@@ -1,5 +1,5 @@
 import { hasCode } from 'raftdb-client';
-import type { PastChange, RaftdbClient } from 'raftdb-client';
+import type { HistoryOptions, PastChange, RaftdbClient } from 'raftdb-client';
 import { valueFrom } from '../../lib/value.js';
 import type { Value } from '../../lib/value.js';
 
@@ -21,17 +21,32 @@ const versionsPerPage = 10;
 export async function readVersions(
   client: RaftdbClient,
   name: string,
-  options: { readonly before: number | undefined; readonly signal: AbortSignal },
+  options: Pick<HistoryOptions, 'before' | 'signal'>,
 ): Promise<Versions> {
+  const found = await readChanges(client, name, { ...options, pageSize: versionsPerPage + 1, level: 'stale' });
+  return { versions: found.slice(0, versionsPerPage), older: found[versionsPerPage] };
+}
+
+/** An erase and a compaction both remove the oldest changes of a key, so the later ones are there if this one is. */
+export async function hasVersion(
+  client: RaftdbClient,
+  name: string,
+  { revision, ...options }: Pick<HistoryOptions, 'level' | 'signal'> & { readonly revision: number },
+): Promise<boolean> {
+  const [change] = await readChanges(client, name, { ...options, before: revision + 1, pageSize: 1 });
+  return change?.revision === revision;
+}
+
+async function readChanges(
+  client: RaftdbClient,
+  name: string,
+  options: HistoryOptions & { readonly pageSize: number },
+): Promise<Version[]> {
   const found: Version[] = [];
   try {
-    for await (const { value, ...change } of client.history(name, {
-      ...options,
-      pageSize: versionsPerPage + 1,
-      level: 'stale',
-    })) {
+    for await (const { value, ...change } of client.history(name, options)) {
       found.push({ ...change, value: change.type === 'put' ? valueFrom(value) : undefined });
-      if (found.length > versionsPerPage) {
+      if (found.length === options.pageSize) {
         break;
       }
     }
@@ -40,5 +55,5 @@ export async function readVersions(
       throw error;
     }
   }
-  return { versions: found.slice(0, versionsPerPage), older: found[versionsPerPage] };
+  return found;
 }
