@@ -47,23 +47,23 @@ describeWithBrowser('access to the web console', () => {
     expect(statuses).not.toContain(403);
   });
 
-  it('keeps an unsaved edit when the token is revoked or expires', async () => {
+  it('keeps an unsaved edit for its owner when the token is revoked or expires', async () => {
     await cluster.client.put('app/draft', 1);
     const rules = [{ prefix: 'app/', access: 'write' }] as const;
-    const { id, token } = await cluster.createToken('revoked', rules);
+    const { id, token } = await cluster.createToken('brief', rules);
     const tab = await cluster.open('keys?key=app/draft', token);
     await tab.value.fill('"unsaved"');
     await cluster.client.request('DELETE', `/token/${id}`);
     await tab.sees('Your session has ended');
     await tab.signIn((await cluster.createToken('brief', rules)).token);
-    await tab.sees('brief');
+    await tab.dialog.waitFor({ state: 'detached' });
     // Signing in with a short-lived token would race against its expiry, so it takes over afterwards.
     const authorization = `Bearer ${(await cluster.createToken('brief', rules, '1s')).token}`;
     await tab.page.route('**', (route) => route.continue({ headers: { ...route.request().headers(), authorization } }));
     await tab.sees('Your session has ended');
     await tab.audit('token-expired');
     await tab.page.unrouteAll({ behavior: 'wait' });
-    await tab.signIn(rootToken);
+    await tab.signIn((await cluster.createToken('brief', rules)).token);
     await tab.follow('Locks');
     await tab.page.goBack();
     await tab.save();
