@@ -3,19 +3,14 @@ import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Cluster, TokenInfo } from 'raftdb-client';
 import { ClusterView } from '../cluster/cluster-view.js';
 import { useMonitor } from '../cluster/use-monitor.js';
-import { JobsView } from '../jobs/jobs-view.js';
-import { KeysView } from '../keys/keys-view.js';
 import { hrefOf, parseRoute } from '../lib/route.js';
 import type { Route, View } from '../lib/route.js';
-import { LeasesView } from '../locks/leases-view.js';
-import { LocksView } from '../locks/locks-view.js';
-import { SchemasView } from '../schemas/schemas-view.js';
 import { nameOf } from '../session/owner.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
-import { TokensView } from '../tokens/tokens-view.js';
 import { Icon } from '../ui/icon.js';
 import { Notice } from '../ui/notice.js';
+import { DataView } from './data-view.js';
 
 interface ShellProps {
   readonly onSignIn: () => void;
@@ -48,7 +43,10 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
     document.title = `${titles[view]} · raftdb`;
   }, [view]);
   // The monitor renders the shell every second, which need not reach these views.
-  const dataView = useMemo(() => dataViewOf(view, route.query), [view, route]);
+  const dataView = useMemo(
+    () => (view === 'cluster' ? null : <DataView view={view} query={route.query} title={titles[view]} />),
+    [view, route],
+  );
   return (
     <>
       <header class="top">
@@ -101,25 +99,6 @@ function OpenClusterBanner({ cluster }: { readonly cluster: Cluster | null | und
       <code>--root-token-file</code>, give each client a token, and run <code>raftctl token require</code>.
     </aside>
   );
-}
-
-function dataViewOf(view: View, query: URLSearchParams): VNode | null {
-  switch (view) {
-    case 'cluster':
-      return null;
-    case 'keys':
-      return <KeysView query={query} />;
-    case 'schemas':
-      return <SchemasView query={query} />;
-    case 'jobs':
-      return <JobsView />;
-    case 'locks':
-      return <LocksView />;
-    case 'leases':
-      return <LeasesView />;
-    case 'tokens':
-      return <TokensView />;
-  }
 }
 
 function useRoute(): Route {

@@ -142,7 +142,8 @@ describeWithBrowser('access to the web console', () => {
     await withPrefixProxy({ nodeUrl: cluster.url, prefix: '/db' }, async (port) => {
       const tab = await cluster.visit(`http://127.0.0.1:${port}/db/ui/#/keys?key=${key}`);
       await tab.signIn(rootToken);
-      expect(await tab.value.inputValue()).toBe('"meant"');
+      expect(await tab.value.inputValue()).toBe('meant');
+      await tab.mode.selectOption('json');
       await tab.save('[1.0, "\\u00e9"]');
       await tab.sees('Saved as revision');
       expect(await cluster.textOf(key)).toBe('[1.0, "\\u00e9"]');

@@ -152,6 +152,8 @@ describeWithBrowser('texts in the web console', () => {
     await tab.button('Create key').click();
     await tab.button('Save as text').click();
     await tab.entry('offered').waitFor();
+    await tab.page.reload();
+    expect([await tab.value.inputValue(), await tab.mode.inputValue()]).toEqual(['blue', 'text']);
     expect([await cluster.client.get('new/chosen'), await cluster.client.get('new/offered')]).toEqual(['42', 'blue']);
   });
 
@@ -202,7 +204,10 @@ describeWithBrowser('texts in the web console', () => {
       const tab = await cluster.visit(`http://${insecureHost}:${port}/db/ui/#/keys?key=lazy/flag`);
       await tab.signIn(rootToken);
       expect(await tab.value.inputValue()).toBe('true');
-      expect(tab.requests.filter((url) => url.endsWith('.js'))).toHaveLength(1);
+      expect(tab.requests.flatMap((url) => /([a-z-]+)-[\w-]{8}\.js$/.exec(url)?.[1] ?? [])).toEqual([
+        'index',
+        'data-views',
+      ]);
       const requested = new Promise<() => Promise<void>>((resolve) => {
         void tab.page.route('**/code-editor-*.js', (route) => {
           resolve(() => route.continue());

@@ -11,7 +11,7 @@ const placeholders = {
 };
 
 /** A flag, a number or a short string gains nothing from CodeMirror, and so does not load it. */
-const shortScalar = /^(?![{[]).{0,200}$/;
+const shortScalar = /^(?![{[])[^\p{C}\p{Zl}\p{Zp}]{0,200}$/u;
 
 let loaded: typeof CodeEditor | undefined;
 
@@ -20,7 +20,7 @@ export function CodeField(field: FieldProps): VNode {
   const { text, mode, readOnly, onText } = field;
   const props = { label: 'Value', placeholder: placeholders[mode], ...field };
   const isNeeded = useRef(text === '');
-  isNeeded.current ||= mode !== 'json' || !shortScalar.test(text);
+  isNeeded.current ||= mode === 'yaml' || !shortScalar.test(text);
   const hasFailed = useLoading(isNeeded.current);
   const area = useRef<HTMLTextAreaElement>(null);
   if (isNeeded.current && loaded) {
