@@ -36,8 +36,7 @@ export class Doubts implements Pick<Output, 'note'> {
 
 /** Asks at the terminal, and refuses where nobody could see or answer the question. @throws CommandFailure unless the answer is yes. */
 export async function confirm(warning: string, signal?: AbortSignal): Promise<void> {
-  // Nothing more can be read after a value that was typed for `-`.
-  if (!isAttended(process.stdin) || !process.stdin.readable || !isAttended(process.stderr)) {
+  if (!canAsk()) {
     throw new CommandFailure(`${warning} Add --yes to confirm.`, exitCodes.wrongUse);
   }
   const { createInterface } = await import('node:readline/promises');
@@ -51,4 +50,10 @@ export async function confirm(warning: string, signal?: AbortSignal): Promise<vo
   if (answer.trim() !== 'yes') {
     throw new CommandFailure('Nothing was changed.', exitCodes.refused);
   }
+}
+
+/** Whether somebody can see and answer a question. */
+export function canAsk(): boolean {
+  // Nothing more can be read after a value that was typed for `-`.
+  return isAttended(process.stdin) && process.stdin.readable && isAttended(process.stderr);
 }

@@ -1,19 +1,29 @@
 import type { Command } from 'commander';
 import { durationMs } from '../../../client/src/duration.js';
-import { listJobs, triggerJob } from '../../../client/src/index.js';
-import type { JobStatus, RecordedRun } from '../../../client/src/index.js';
+import { listJobs } from '../../../client/src/index.js';
+import type { JobStatus } from '../../../client/src/index.js';
 import { defaultJobPrefix } from '../../../client/src/jobs/job-list.js';
 import { recordSuffix } from '../../../client/src/jobs/job-record.js';
+import {
+  lostRunText,
+  noReplicaText,
+  notesOn,
+  runStateOf,
+  unfinishedRunText,
+} from '../../../client/src/jobs/job-texts.js';
+import { RunRequest } from '../../../client/src/jobs/run-request.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
+import { canAsk, confirm } from '../confirm.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { jobsHelp } from '../help/locks.js';
+import { jobsHelp, runJobHelp } from '../help/locks.js';
 import { shortened } from '../output/output.js';
 import { tableOf } from '../output/table.js';
 
 interface JobsFlags {
   readonly check?: true;
   readonly grace?: string;
+  readonly yes?: true;
 }
 
 export function addJobCommands(program: Command): void {
@@ -26,6 +36,8 @@ export function addJobCommands(program: Command): void {
     .action(withClient<JobsFlags>(list))
     .command('run <name>')
     .description('request a manual run, which does not affect the schedule')
+    .option('-y, --yes', 'do not ask before adding a run behind an unfinished one')
+    .addHelpText('after', runJobHelp)
     .action(withClient<JobsFlags>(requestRun));
 }
 
@@ -60,24 +72,21 @@ function rowOf(job: JobStatus): (string | null | undefined)[] {
   );
 }
 
-function statusOf({ run, nextDueAt, triggered, overdue, lost }: JobStatus): string {
+function statusOf(job: JobStatus): string {
+  const { run, nextDueAt, triggered, overdue } = job;
   if (nextDueAt === null) {
     return 'invalid record';
   }
-  const notes = [...(run === null ? [] : notesOn(run)), triggered && 'run requested', overdue && 'overdue'];
-  return [lost ? 'lost' : (run?.status ?? 'not run yet'), ...notes.filter((note) => note !== false)].join(', ');
-}
-
-function notesOn({ attempt, manual, retryAt }: RecordedRun): (string | false)[] {
-  return [
-    attempt > 1 && `attempt ${attempt}`,
-    manual && 'manual',
-    retryAt !== null && `retry due ${withoutMilliseconds(retryAt)}`,
+  const notes = [
+    ...(run === null ? [] : notesOn(run, withoutMilliseconds)),
+    triggered && 'run requested',
+    overdue && 'overdue',
   ];
+  return [runStateOf(job), ...notes.filter((note) => note !== false)].join(', ');
 }
 
 function lostText({ name }: JobStatus): string {
-  return `${JSON.stringify(name)} has a lost run: its replica crashed or lost the lock, and no other one has taken over.`;
+  return `${JSON.stringify(name)} has a lost run. ${lostRunText}`;
 }
 
 function overdueText({ name, owedSince, nextDueAt, holder }: JobStatus): string {
@@ -100,9 +109,27 @@ async function requestRun({ client, output, options }: Context<JobsFlags>, name 
   if (options.check !== undefined || options.grace !== undefined) {
     throw new CommandFailure('`jobs run` takes neither --check nor --grace.', exitCodes.wrongUse);
   }
-  if (!(await triggerJob(client, name))) {
+  const request = new RunRequest(client, name);
+  let result = await request.send({ addsRun: false });
+  if (result.kind === 'unfinished') {
+    const warning = unfinishedRunText(result.unfinished, withoutMilliseconds);
+    // A script relies on its request being queued, whatever the job is doing at that moment.
+    if (options.yes === undefined && canAsk()) {
+      await confirm(warning);
+    } else {
+      output.note(warning);
+    }
+    result = await request.send({ addsRun: true });
+  }
+  if (result.kind === 'missing') {
     const message = `No job is named ${JSON.stringify(name)}. Use its full name, as \`raftctl jobs\` shows it.`;
     throw new CommandFailure(message, exitCodes.notFound);
+  }
+  if (result.kind !== 'requested') {
+    throw new CommandFailure('The record of the job keeps changing. Nothing was requested.', exitCodes.refused);
+  }
+  if (result.job.holder === null) {
+    output.note(noReplicaText);
   }
   await output.result({ name, triggered: true }, () => `Requested a run of ${name}`);
 }

@@ -77,3 +77,9 @@ Examples:
   raftctl jobs shop/jobs/
   raftctl jobs shop/jobs/ --check --grace 2h
   raftctl jobs run shop/jobs/report`;
+
+export const runJobHelp = `
+An unfinished run:
+  A manual run neither replaces a run that is due, running or waiting for a retry, nor brings it
+  forward. It follows that run, so the job runs once more. At a terminal, raftctl says so and asks
+  first. In a script, it prints the warning and requests the run.`;

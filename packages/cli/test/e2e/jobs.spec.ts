@@ -1,8 +1,10 @@
+import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { patienceMs, until } from '../../../../test/support/eventually.js';
-import { endOf, startIn } from '../../../../test/support/raftctl.js';
+import { describeIf, hasProgram } from '../../../../test/support/optional.js';
+import { endOf, program, startIn } from '../../../../test/support/raftctl.js';
 import type { Run } from '../../../../test/support/raftctl.js';
 import { listJobs, RaftdbClient } from '../../../client/src/index.js';
 
@@ -81,6 +83,41 @@ it('shows a lost run and the time of a retry, and fails a check only for the for
   expect(await raftctl('jobs e/ --check')).toMatchObject({
     code: 0,
     out: expect.stringMatching(/retrying, retry due 2030-01-01T02:01:00Z .*\n.* retrying /),
+  });
+});
+
+const retrying = {
+  nextDueAt: '2999-01-01T02:00:00Z',
+  run: { dueAt: '2030-01-01T02:00:00Z', status: 'retrying', retryAt: '2030-01-01T02:01:00Z' },
+};
+
+it('tells a script what its run waits for, and requests it', async () => {
+  await store.put('f/script/job', retrying);
+  expect(await raftctl('jobs run f/script')).toMatchObject({
+    code: 0,
+    errors: expect.stringMatching(
+      /retry, which is due 2030-01-01T02:01:00Z.* runs once more.*No replica holds the job/s,
+    ),
+  });
+  expect(await store.get('f/script/trigger')).toBe(true);
+});
+
+describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('on a terminal', () => {
+  it.each([
+    ['no', '', undefined],
+    ['yes', '', true],
+    ['unasked', '--yes', true],
+  ])('asks before it adds a run behind a retry (%s)', async (answer, flag, trigger) => {
+    await store.put(`f/${answer}/job`, retrying);
+    const command = `'${process.execPath}' '${program}' jobs run f/${answer} ${flag}`;
+    const env = { PATH: process.env.PATH, HOME: tmpdir(), RAFTDB_ENDPOINTS: cluster.node('node01').url };
+    const child = spawn('script', ['-qec', command, '/dev/null'], { env });
+    child.stdin.write(`${answer}\n`);
+    const { out } = await endOf(child);
+    expect([out.includes('runs once more. Type yes'), await store.get(`f/${answer}/trigger`)]).toEqual([
+      flag === '',
+      trigger,
+    ]);
   });
 });
 
