@@ -286,7 +286,11 @@ export default {
       from: { path: '^packages/console/src/' },
       to: {
         path: '^src/|^packages/(cli|client)/src/',
-        pathNot: '^src/shared/(protocol|rules)/|^packages/client/src/values/(bytes|bigint-json)',
+        // The rules that the console shares with raftctl.
+        pathNot: [
+          '^src/shared/(protocol|rules)/',
+          '^packages/client/src/(values/(bytes|bigint-json)|jobs/(job-(list|record|status|texts)|run-request)|locking/lock-queue)',
+        ],
       },
     },
     { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },

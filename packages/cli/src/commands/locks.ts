@@ -1,8 +1,9 @@
 import type { Command } from 'commander';
-import type { LockPage, LockStatus, LockWaiter, LockWithQueue } from '../../../../src/shared/protocol/answers.js';
+import type { LockPage, LockStatus, LockWaiter } from '../../../../src/shared/protocol/answers.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { ReadOptions } from '../../../client/src/index.js';
-import { pathOf, queryOf } from '../../../client/src/keys.js';
+import { queryOf } from '../../../client/src/keys.js';
+import { readLockWithQueue } from '../../../client/src/locking/lock-queue.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { locksHelp } from '../help/locks.js';
@@ -73,14 +74,10 @@ async function withQueue({ client, options }: Context<LocksFlags>, lock: LockSta
     return { ...lock, queue: [] };
   }
   try {
-    const query = queryOf({ waiters: true, level: options.level });
-    return await client.request<LockWithQueue>('GET', pathOf(lock.name, 'lock') + query);
+    return await readLockWithQueue(client, lock.name, { level: options.level });
   } catch (error) {
     if (hasCode(error, 'INVALID_PARAMETER')) {
       return { ...lock, queue: null };
-    }
-    if (hasCode(error, 'NOT_LOCKED')) {
-      return null;
     }
     throw error;
   }
