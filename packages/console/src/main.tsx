@@ -8,6 +8,7 @@ import './styles/controls.css';
 import './styles/cluster.css';
 import './styles/keys.css';
 import './styles/code.css';
+import './styles/coordination.css';
 
 render(<App />, document.body);
 keepFocus();

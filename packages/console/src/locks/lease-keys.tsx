@@ -1,14 +1,14 @@
 import type { VNode } from 'preact';
 import { hasCode } from 'raftdb-client';
-import type { RaftdbClient } from 'raftdb-client';
 import { previewBytesMax, previewOf, transferBytesOf } from '../keys/previews.js';
-import { readKey } from '../keys/stored-key.js';
+import { followKey } from '../keys/stored-key.js';
 import type { StoredKey } from '../keys/stored-key.js';
 import { hrefOf } from '../lib/route.js';
 import { ConcealedPreview } from '../schemas/concealable.js';
 import { Concealment } from '../schemas/concealment.js';
 import type { Visibility } from '../schemas/concealment.js';
 import { useSession } from '../session/session.js';
+import type { Session } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import type { Closable } from '../ui/dialog.js';
 import { ErrorNotice } from '../ui/notice.js';
@@ -18,13 +18,23 @@ import { UserText } from '../ui/user-text.js';
 /** Each value takes a request. */
 const keysPerPage = 10;
 
-/** The keys and locks of a lease. Values are read when the names on the page change. */
+interface Values {
+  /** Null for a key that was deleted. A key that was not read is missing. */
+  readonly found: ReadonlyMap<string, StoredKey | null>;
+  readonly visibilityOf: (key: string) => Visibility;
+}
+
+/** The keys and locks of a lease, with their current values. */
 export function LeaseKeys({ keys, onClose }: Closable & { readonly keys: readonly string[] }): VNode {
-  const { client } = useSession();
+  const session = useSession();
   const pages = usePages<number>();
   const until = (pages.cursor ?? 0) + keysPerPage;
   const names = keys.slice(pages.cursor, until);
-  const { data, error } = usePoll((signal) => readKeys(client, names, signal), [JSON.stringify(names)], null);
+  const { data, error } = usePoll<Values>(
+    (signal, previous) => readValues(session, names, previous, signal),
+    [JSON.stringify(names)],
+    4000,
+  );
   const link = (key: string): VNode => (
     <a href={hrefOf('keys', { key })} onClick={onClose}>
       <UserText text={key} />
@@ -37,24 +47,31 @@ export function LeaseKeys({ keys, onClose }: Closable & { readonly keys: readonl
         label="Attached keys"
         rows={names}
         keyOf={(key) => key}
-        columns={{ Key: link, Value: (key) => data && valueCell(data.found.get(key), data.visibilityOf(key)) }}
+        columns={{
+          Key: link,
+          Value: (key) => data && error === undefined && valueCell(data.found.get(key), data.visibilityOf(key)),
+        }}
       />
       <Pager pages={pages} next={until < keys.length ? until : null} />
     </div>
   );
 }
 
-async function readKeys(
-  client: RaftdbClient,
+async function readValues(
+  { client, permissions }: Session,
   names: readonly string[],
+  previous: Values | undefined,
   signal: AbortSignal,
-): Promise<{ found: Map<string, StoredKey | null>; visibilityOf: (key: string) => Visibility }> {
+): Promise<Values> {
   const found = new Map<string, StoredKey | null>();
   let bytes = 0;
   for (const name of names) {
+    if (bytes >= previewBytesMax) {
+      break;
+    }
     try {
-      const stored: StoredKey | null =
-        bytes < previewBytesMax ? await readKey(client, name, { level: 'stale', signal }) : null;
+      const known = permissions.canList(name) ? previous?.found.get(name) : null;
+      const stored = await followKey(client, name, { known, signal });
       bytes += transferBytesOf(stored?.value ?? '');
       found.set(name, stored);
     } catch (error) {
@@ -68,7 +85,7 @@ async function readKeys(
 
 function valueCell(stored: StoredKey | null | undefined, visibility: Visibility): VNode {
   if (!stored) {
-    return <span class="muted">Not loaded</span>;
+    return <span class="muted">{stored === null ? 'Deleted' : 'Not loaded'}</span>;
   }
   if (visibility !== 'visible') {
     return <ConcealedPreview />;

@@ -1,14 +1,16 @@
 import type { VNode } from 'preact';
 import type { LeasePage, ListedLease } from 'raftdb-client';
-import { KeyLink } from '../keys/key-link.js';
 import { formatCount, unknown } from '../lib/format.js';
-import { queryOf } from '../lib/route.js';
+import { hrefOf, queryOf } from '../lib/route.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { Remaining } from '../ui/figures.js';
 import { Empty, Loaded } from '../ui/notice.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
-import { LeaseButton, readLease } from './lease-dialog.js';
+import { UserText } from '../ui/user-text.js';
+import { DialogHost } from './dialog-host.js';
+import { abridged } from './holder.js';
+import { LeaseRowButton, readLease } from './lease-dialog.js';
 
 /** The API returns all keys of a lease at once, so the list does not ask for those of a larger one. */
 const readKeysMax = 100;
@@ -20,9 +22,9 @@ export function LeasesView(): VNode {
   const path = `/lease${queryOf({ after: pages.cursor, limit: rowsPerPage, level: 'stale' })}`;
   const poll = usePoll((signal) => client.request<LeasePage>('GET', path, { signal }), [path], 2000);
   return (
-    <>
+    <DialogHost>
       <h1>Leases</h1>
-      <section class="card">
+      <section class="card leases">
         <Loaded poll={poll}>
           {({ leases }) =>
             leases.length === 0 ? (
@@ -35,7 +37,7 @@ export function LeasesView(): VNode {
                 rows={leases}
                 keyOf={({ lease }) => lease}
                 columns={{
-                  Lease: ({ lease }) => <LeaseButton lease={lease} />,
+                  Lease: ({ lease }) => <LeaseRowButton lease={lease} />,
                   Holds: (lease) => <Holdings {...lease} />,
                   Token: ({ token }) => token ?? unknown,
                   Keys: ({ keyCount }) => formatCount(keyCount),
@@ -47,7 +49,7 @@ export function LeasesView(): VNode {
         </Loaded>
         <Pager pages={pages} next={poll.data?.next ?? null} />
       </section>
-    </>
+    </DialogHost>
   );
 }
 
@@ -55,14 +57,16 @@ export function LeasesView(): VNode {
 function Holdings({ lease, keyCount }: ListedLease): VNode {
   const { client } = useSession();
   const load = async (signal: AbortSignal): Promise<readonly string[]> =>
-    keyCount === 0 || keyCount > readKeysMax ? [] : (await readLease(client, lease, signal)).keys;
+    keyCount === 0 || keyCount > readKeysMax ? [] : ((await readLease(client, lease, signal))?.keys ?? []);
   const { data: keys = [] } = usePoll(load, [keyCount], 30_000);
   return (
     <>
       {keys.slice(0, shownKeysMax).map((key) => (
-        <span key={key} class="clipped held-key">
-          <KeyLink name={key} />
-        </span>
+        <div key={key}>
+          <a href={hrefOf('keys', { key })}>
+            <UserText text={abridged(key)} />
+          </a>
+        </div>
       ))}
       {keys.length > shownKeysMax && <span class="muted">and {keys.length - shownKeysMax} more</span>}
       {keyCount > readKeysMax && <span class="muted">Open the lease to list its keys</span>}

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
-import { exactJson } from 'raftdb-client';
 import type { LockPage, LockStatus } from 'raftdb-client';
-import { formatCount, formatDuration, unknown } from '../lib/format.js';
+import { formatCount, formatDuration } from '../lib/format.js';
 import { hrefOf, queryOf } from '../lib/route.js';
+import { visibleText } from '../lib/visible-text.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { Remaining } from '../ui/figures.js';
@@ -10,13 +10,19 @@ import { Empty, Loaded } from '../ui/notice.js';
 import { PrefixView } from '../ui/prefix-view.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
 import { UserText } from '../ui/user-text.js';
-import { LeaseButton } from './lease-dialog.js';
+import { DialogHost, RowButton } from './dialog-host.js';
+import { abridged, Holder } from './holder.js';
+import { LeaseRowButton } from './lease-dialog.js';
+import { LockDialog } from './lock-dialog.js';
+import { holderKeyOf, TakeAwayDialog } from './take-away-dialog.js';
 
 export function LocksView(): VNode {
   return (
-    <PrefixView title="Locks" icon="locks">
-      {(prefix) => <Locks key={prefix} prefix={prefix} />}
-    </PrefixView>
+    <DialogHost>
+      <PrefixView title="Locks" icon="locks">
+        {(prefix) => <Locks key={prefix} prefix={prefix} />}
+      </PrefixView>
+    </DialogHost>
   );
 }
 
@@ -30,7 +36,7 @@ function Locks({ prefix }: { readonly prefix: string }): VNode {
       <Loaded poll={poll}>
         {({ locks, next }) =>
           locks.length > 0 ? (
-            <LockTable locks={locks} />
+            <LockTable locks={locks} onTaken={poll.refresh} />
           ) : (
             <Empty
               icon="locks"
@@ -53,37 +59,70 @@ function Locks({ prefix }: { readonly prefix: string }): VNode {
   );
 }
 
-function LockTable({ locks }: { readonly locks: readonly LockStatus[] }): VNode {
+function LockTable({
+  locks,
+  onTaken,
+}: {
+  readonly locks: readonly LockStatus[];
+  readonly onTaken: () => Promise<void>;
+}): VNode {
+  const { permissions } = useSession();
+  const Actions = (lock: LockStatus): VNode | false =>
+    permissions.canWrite(holderKeyOf(lock)) && (
+      <RowButton
+        class="link danger"
+        dialog={(close) => <TakeAwayDialog lock={lock} onTaken={onTaken} onClose={close} />}
+      >
+        Take away<span class="visually-hidden"> {visibleText(lock.name, 'name')}</span>
+      </RowButton>
+    );
   return (
-    <Table
-      label="Locks"
-      rows={locks}
-      keyOf={({ name }) => name}
-      columns={{
-        Lock: ({ name, lease }) => (
-          <a class="clipped" href={hrefOf('keys', { key: `${name}/${lease}` })}>
-            <UserText text={name} />
-          </a>
-        ),
-        Holder: ({ value }) =>
-          value === null ? (
-            <span class="muted" title="A client names itself with the lock's value option.">
-              Unnamed
-            </span>
-          ) : (
-            <span class="clipped">
-              <UserText kind="text" text={exactJson.stringify(value).replace(/\s*\n\s*/g, ' ')} />
-            </span>
-          ),
-        Token: ({ token }) => token ?? unknown,
-        'Held for': ({ heldMs }) => formatDuration(heldMs),
-        'Expires in': (lock) => <Remaining {...lock} />,
-        Waiting: ({ waiters }) => (
-          <span class={waiters > 0 ? 'badge warning' : 'badge neutral'}>{formatCount(waiters)}</span>
-        ),
-        Fence: ({ fence }) => fence,
-        Lease: ({ lease }) => <LeaseButton lease={lease} />,
-      }}
-    />
+    <div class="locks">
+      <Table
+        label="Locks"
+        rows={locks}
+        keyOf={({ name }) => name}
+        columns={{ Lock, Holder: HeldBy, Lease, Waiting, Actions }}
+      />
+    </div>
+  );
+}
+
+function Lock(lock: LockStatus): VNode {
+  return (
+    <>
+      <a href={hrefOf('keys', { key: holderKeyOf(lock) })}>
+        <UserText text={abridged(lock.name)} />
+      </a>
+      <div class="muted">fence {lock.fence}</div>
+    </>
+  );
+}
+
+function HeldBy({ value, token, heldMs }: LockStatus): VNode {
+  const notes = [token !== null && `token ${token}`, heldMs !== null && `held for ${formatDuration(heldMs)}`];
+  return (
+    <>
+      <Holder value={value} />
+      <div class="muted">{notes.filter((note) => note !== false).join(' · ')}</div>
+    </>
+  );
+}
+
+function Lease(lock: LockStatus): VNode {
+  return (
+    <>
+      <LeaseRowButton lease={lock.lease} />
+      <Remaining {...lock} />
+    </>
+  );
+}
+
+function Waiting({ name, waiters }: LockStatus): VNode {
+  return (
+    <RowButton dialog={(close) => <LockDialog name={name} onClose={close} />}>
+      <span class={waiters > 0 ? 'badge warning' : 'badge neutral'}>{formatCount(waiters)}</span> Show
+      <span class="visually-hidden"> the holder and waiters of {visibleText(name, 'name')}</span>
+    </RowButton>
   );
 }

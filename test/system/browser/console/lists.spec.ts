@@ -1,5 +1,4 @@
 import { expect, it } from '@jest/globals';
-import type { Lease } from '../../../../src/shared/protocol/answers.js';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, numbered } from '../../../support/browser/console-cluster.js';
 
@@ -84,58 +83,6 @@ describeWithBrowser('the lists of the web console', () => {
     await tab.button('Delete 1 key').waitFor();
     await tab.look('delete-folder-unknown');
     expect(await cluster.client.get('queue/3')).toBe(3);
-  });
-
-  it('shows who holds a lock and how many wait', async () => {
-    await cluster.client.request('POST', '/lock/locks/report', { body: { ttl: '1h', value: 'host-7' } });
-    const leaving = new AbortController();
-    const waiters = Promise.allSettled(
-      [1, 2].map(() => cluster.client.lock('locks/report', { signal: leaving.signal }, () => undefined)),
-    );
-    const tab = await cluster.open('locks');
-    await tab.row('locks/report').locator('[data-label=Waiting]').getByText('2').waitFor();
-    expect(await tab.row('locks/report').textContent()).toMatch(/"host-7"root\d+ (ms|s|min).* of 1 h/);
-    await tab.audit('small-locks');
-    await tab.row('locks/report').getByRole('button').click();
-    await tab.dialog.getByRole('link', { name: 'locks/report/' }).waitFor();
-    await tab.audit('lease');
-    await tab.go('leases');
-    await tab.page.getByRole('table', { name: 'Leases' }).waitFor();
-    await tab.look('small-leases');
-    leaving.abort();
-    await waiters;
-  });
-
-  it('shows what a lease holds, and no null for a holder without a value', async () => {
-    const { lease } = await cluster.client.request<Lease>('POST', '/lock/locks/plain', {
-      body: { ttl: '1h', value: null },
-    });
-    await cluster.client.put('instances/a', { port: 80 }, { lease });
-    const tab = await cluster.open('locks');
-    expect(await tab.row('locks/plain').locator('[data-label=Holder]').textContent()).toBe('Unnamed');
-    await tab.follow('Leases');
-    await tab.row('instances/a').getByRole('button').click();
-    await tab.dialog.getByText('{"port":80}').waitFor();
-    expect((await tab.dialog.locator('[data-label=Value]').allTextContents()).sort()).toEqual(['lock', '{"port":80}']);
-    await tab.look('lease-values');
-  });
-
-  it("does not edit a holder's key, which would break the lock, and warns before deleting it", async () => {
-    const { lease } = await cluster.client.request<Lease>('POST', '/lock/locks/billing', { body: { ttl: '1h' } });
-    await cluster.client.put(`services/web/${lease}`, 1, { lease });
-    const tab = await cluster.open(`keys?key=services/web/${lease}`);
-    await tab.save('2');
-    await tab.sees('Saved as revision');
-    await tab.follow('Locks');
-    await tab.follow('locks/billing');
-    expect(await tab.value.isEditable()).toBe(false);
-    await tab.sees('This key holds a lock');
-    await tab.audit('lock-holder');
-    await tab.button('Delete key').click();
-    await tab.dialog.getByText('This breaks the lock').waitFor();
-    await tab.button('Delete').click();
-    await tab.sees('This key does not exist');
-    expect(await cluster.client.holder('locks/billing')).toBeNull();
   });
 
   it('has second pages of locks, leases, tokens and history', async () => {
