@@ -1,46 +1,54 @@
 import type { VNode } from 'preact';
-import type { JobStatus, RunStatus } from 'raftdb-client';
+import type { JobStatus } from 'raftdb-client';
+import { recordSuffix } from '../../../client/src/jobs/job-record.js';
+import { lostRunText, notesOn, runStateOf } from '../../../client/src/jobs/job-texts.js';
+import type { RunState } from '../../../client/src/jobs/job-texts.js';
 import { formatDuration, formatTime } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
+import { abridged } from '../locks/holder.js';
 import { UserText } from '../ui/user-text.js';
 
 export const jobColumns = { Job, 'Last run': LastRun, 'Next run': NextRun };
 
-const tones: Readonly<Record<RunStatus, string>> = {
+const tones: Readonly<Record<RunState, string>> = {
+  'not run yet': 'neutral',
   running: 'accent',
   succeeded: 'good',
   retrying: 'warning',
   interrupted: 'warning',
   failed: 'critical',
   missed: 'critical',
+  lost: 'critical',
 };
 
 function Job({ name, cron, timeZone }: JobStatus): VNode {
   return (
     <>
-      <a class="clipped" href={hrefOf('keys', { key: `${name}/job` })}>
-        <UserText text={name} />
+      <a href={hrefOf('keys', { key: name + recordSuffix })}>
+        <UserText text={abridged(name)} />
       </a>
       <span class="clipped muted">{cron !== null && <UserText kind="text" text={`${cron} ${timeZone ?? ''}`} />}</span>
     </>
   );
 }
 
-function LastRun({ run, nextDueAt }: JobStatus): VNode | false {
-  if (run === null) {
-    return nextDueAt !== null && <span class="badge neutral">not run yet</span>;
+export function LastRun(job: JobStatus): VNode | false {
+  const state = runStateOf(job);
+  const badge = <span class={`badge ${tones[state]}`}>{state}</span>;
+  if (job.run === null) {
+    return job.nextDueAt !== null && badge;
   }
-  const { status, dueAt, startedAt, endedAt, attempt, manual, host, error } = run;
+  const { dueAt, startedAt, endedAt, host, error } = job.run;
   const notes = [
     formatTime(dueAt),
-    manual && 'manual',
-    attempt > 1 && `attempt ${attempt}`,
+    ...notesOn(job.run, formatTime),
     startedAt !== null && endedAt !== null && `took ${formatDuration(Date.parse(endedAt) - Date.parse(startedAt))}`,
   ];
   return (
     <>
-      <span class={`badge ${tones[status]}`}>{status}</span> {notes.filter((note) => note !== false).join(' · ')}
+      {badge} {notes.filter((note) => note !== false).join(' · ')}
       {host !== null && <Replica label="on" name={host} />}
+      {job.lost && <div class="job-error">{lostRunText}</div>}
       {error !== null && (
         <div class="job-error">
           {error.split(/\r?\n/).map((line) => (
@@ -69,8 +77,8 @@ function NextRun({ nextDueAt, holder, overdue, triggered }: JobStatus): VNode {
 
 function Replica({ label, name }: { readonly label: string; readonly name: string }): VNode {
   return (
-    <span class="clipped muted">
-      {label} <UserText kind="text" text={name} />
-    </span>
+    <div class="muted">
+      {label} <UserText kind="text" text={abridged(name)} />
+    </div>
   );
 }
