@@ -19,6 +19,11 @@ test.each(['true', 'null', '{ "maximum": 1.0 }', '{"$schema":{"toString":1}}'])(
   expect(convertDraft07(text)).toEqual({ text, warnings: [] });
 });
 
+test('numbers keep their digits, also in the place of a subschema', () => {
+  const rules = '"enum":[9007199254740993,0.10000000000000000001],"not":1.0';
+  expect(convertDraft07(`{${rules},"$schema":"${$schema}"}`).text).toBe(`{${rules},"$schema":"${dialect}"}`);
+});
+
 test.each<[string, object, unknown, unknown]>([
   ['a tuple', single, [1], [1, 2]],
   ['an open tuple', { items: [number] }, [1, 'a'], ['a']],

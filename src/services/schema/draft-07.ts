@@ -2,7 +2,7 @@ import { schemaBytesMax } from '../../state-machine/index.js';
 import { dialect } from '../validation/engine.js';
 import { invalidSchema } from '../validation/validator.js';
 import { isObject, SchemaDocument } from './schema-document.js';
-import type { Keywords } from './schema-document.js';
+import type { JsonWithRawText, Keywords } from './schema-document.js';
 
 const draft07 = /^https?:\/\/(?:www\.)?json-schema\.org\/draft-07\/schema\/?#?$/;
 
@@ -28,18 +28,16 @@ const assertions = new Set([
  * @throws Problem INVALID_SCHEMA.
  */
 export function convertDraft07(text: string): { readonly text: string; readonly warnings: readonly string[] } {
-  const root: unknown = JSON.parse(text);
-  if (!isObject(root) || typeof root.$schema !== 'string' || !draft07.test(root.$schema)) {
+  const given: unknown = JSON.parse(text);
+  if (!isObject(given) || typeof given.$schema !== 'string' || !draft07.test(given.$schema)) {
     return { text, warnings: [] };
   }
+  const root = JSON.parse(text, keepDigits) as Keywords;
   // The root keeps its `$id` beside `$ref`: references to it rely on the address from which the file was published.
   const idOf = (schema: Keywords): unknown => (schema === root || !('$ref' in schema) ? schema.$id : undefined);
   const document = new SchemaDocument(root, idOf);
   const warnings = new Set<string>();
   const converted = JSON.stringify(root, (_name, value: unknown) => {
-    if (value === Infinity || value === -Infinity) {
-      throw invalidSchema('it has a number that is too large');
-    }
     if (!document.has(value)) {
       return value;
     }
@@ -54,6 +52,14 @@ export function convertDraft07(text: string): { readonly text: string; readonly 
     throw invalidSchema(`it exceeds ${schemaBytesMax} bytes once converted to draft 2020-12`);
   }
   return { text: converted, warnings: [...warnings] };
+}
+
+/** A reviver with which a number is written again as it was given, instead of rounded. */
+function keepDigits(_name: string, value: unknown, context?: { readonly source?: string }): unknown {
+  if (value === Infinity || value === -Infinity) {
+    throw invalidSchema('it has a number that is too large');
+  }
+  return typeof value === 'number' ? (JSON as JsonWithRawText).rawJSON(context?.source ?? String(value)) : value;
 }
 
 /** An ignored keyword moves into `$defs`, where it has no effect but references still reach its parts. */

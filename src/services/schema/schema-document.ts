@@ -3,6 +3,9 @@ import { decodePointerSegment } from '../../shared/protocol/json-pointer.js';
 
 export type Keywords = Record<string, unknown>;
 
+/** The members of ES2026 that the type library lacks. */
+export type JsonWithRawText = JSON & { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
+
 /** Keywords whose value has a subschema for each name. */
 const namedKeywords = ['properties', 'patternProperties', 'dependencies', 'dependentSchemas', 'definitions', '$defs'];
 
@@ -88,7 +91,9 @@ export function subschemasOf(schema: Keywords, keyword: string): [string, unknow
 }
 
 export function isObject(value: unknown): value is Keywords {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return (
+    typeof value === 'object' && value !== null && !Array.isArray(value) && !(JSON as JsonWithRawText).isRawJSON(value)
+  );
 }
 
 /** Decodes a segment of a JSON Pointer in a URI (RFC 6901 §6). */
