@@ -36,5 +36,5 @@ export interface SettledState extends LaggingState {
   readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list' | 'describe' | 'firstWaiters'>;
 }
 
-type KeyQuery = 'horizonAfter' | 'get' | 'lifetimeOf' | 'current' | 'historyReader';
+type KeyQuery = 'horizonAfter' | 'get' | 'lifetimeOf' | 'current' | 'historyReader' | 'hasEarlierVersions';
 type LeasedKeyQuery = 'leasedKeys' | 'leaseKeyCount' | 'leaseKeyLookups';

@@ -1,12 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { jwtTimeRefusals } from '../../shared/protocol/jwt-times.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
-import type { AccessRefusal, RequiredPermission } from '../../state-machine/index.js';
+import type { AccessRefusal, RequiredPermission, UsageScope } from '../../state-machine/index.js';
 import type { Caller, Client } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { timeRefusal } from '../context/time-refusal.js';
 import { isUnexpired } from '../../shared/protocol/stored-tokens.js';
 import { BoundTokens } from './bound-tokens.js';
+import { scopesOf } from './rule-scopes.js';
 import { UnauthorizedClients } from './unauthorized-clients.js';
 
 /** Decides what a client may read, by the state that the answer is taken from. What it writes is decided where that is applied. */
@@ -45,6 +46,17 @@ export class Access {
     if (refusal !== null) {
       throw accessProblem(refusal, caller.client);
     }
+  }
+
+  /** The keys that the client may read now. @throws Problem UNAUTHENTICATED. */
+  readableScopes(caller: Caller): UsageScope[] {
+    this.require(caller, []);
+    const { tokens } = this.store.peek().auth;
+    if (!tokens.required) {
+      return [{ prefix: '' }];
+    }
+    const client = this.validClient(caller);
+    return scopesOf((client && tokens.find(client.tokenId))?.rules ?? []);
   }
 
   /** Why the client may not do this now; null if it may. */

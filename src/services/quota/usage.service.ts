@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
-import { coveringPrefix, widestPrefixes } from '../../shared/lib/sorted-strings.js';
 import type { UsageReport } from '../../shared/protocol/usage.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import type { Rule, UsageScope } from '../../state-machine/index.js';
+import type { UsageScope } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
+import { nameOf } from '../auth/rule-scopes.js';
 import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
@@ -63,26 +63,10 @@ export class UsageService {
     if (refusal === null) {
       return null;
     }
-    const client = this.access.validClient(context);
-    const rules = client === null ? [] : (this.store.peek().auth.tokens.find(client.tokenId)?.rules ?? []);
-    const parts = scopesOf(rules).filter((scope) => nameOf(scope).startsWith(prefix));
+    const parts = this.access.readableScopes(context).filter((scope) => nameOf(scope).startsWith(prefix));
     if (parts.length === 0) {
       throw accessProblem(refusal, context.client);
     }
     return parts;
   }
-}
-
-/** What the rules allow to read, without overlaps. Sorted, so that the parts of a folder follow each other. */
-function scopesOf(rules: readonly Rule[]): UsageScope[] {
-  const prefixes = widestPrefixes(rules.flatMap((rule) => ('prefix' in rule ? rule.prefix : [])));
-  const keys = new Set(rules.flatMap((rule) => ('key' in rule ? rule.key : [])));
-  const ownKeys = [...keys].filter((key) => coveringPrefix(prefixes, key) === undefined);
-  return [...prefixes.map((prefix) => ({ prefix })), ...ownKeys.map((key) => ({ key }))].sort((left, right) =>
-    nameOf(left) < nameOf(right) ? -1 : 1,
-  );
-}
-
-function nameOf(scope: UsageScope): string {
-  return 'key' in scope ? scope.key : scope.prefix;
 }

@@ -1,10 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
-import { isConcealed } from '../../shared/protocol/concealed.js';
-import type { SchemaReport, SchemaScope } from '../../shared/protocol/schemas.js';
+import { intersection, isCovered } from '../../shared/protocol/concealed.js';
+import type { SchemaDeletion, SchemaReport, SchemaScope } from '../../shared/protocol/schemas.js';
 import { sizeText } from '../../shared/lib/size-text.js';
 import { KeyValueStore, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
-import type { Idempotency, Schema } from '../../state-machine/index.js';
+import type { Idempotency, Schema, SettledState } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { RequestContext, Deadline } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
@@ -14,12 +13,18 @@ import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { checkDeadline } from '../validation/check-command.js';
 import { Validator } from '../validation/validator.js';
+import { concealedBy } from './concealed-keys.js';
 import { convertDraft07 } from './draft-07.js';
 import { nestedWarnings } from './nested-warnings.js';
-import { StoredValueCheck } from './stored-value-check.js';
+import { attachmentWarnings, deletionWarnings } from './side-effects.js';
+import { local, StoredValueCheck } from './stored-value-check.js';
 
-const revealWarning =
-  'Unlike the schema before it, this one has no writeOnly, so the console and raftctl stop concealing the values, including secrets in earlier versions. Rotate those secrets, or set writeOnly: true at the top of the schema.';
+/** How a change is proposed. */
+export interface ChangeOptions {
+  /** The digest that the present schema must have; 0 if there must be none. */
+  readonly ifDigest: number | undefined;
+  readonly idempotency: Idempotency | null;
+}
 
 /** Attaches, tries, lists and removes schemas. Every method can throw `Problem` or `ConsensusError`. */
 @Injectable()
@@ -34,41 +39,73 @@ export class SchemaService {
   ) {}
 
   /** The present values are checked afterwards, so that no invalid one can arrive unreported. */
-  async attach(context: RequestContext, given: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
+  async attach(
+    context: RequestContext,
+    given: Schema,
+    { ifDigest, idempotency }: ChangeOptions,
+  ): Promise<SchemaReport> {
     const { schema, warnings } = await this.prepare(given, checkDeadline(context, idempotency));
-    const command = { kind: 'schema', step: 'attach', schema } as const;
+    const sideEffects = await this.barrier.scan(context, local, () => attachmentWarnings(this.store.read(), schema));
+    const command = { kind: 'schema', step: 'attach', schema, ifDigest } as const;
     await this.gateway.propose(
       context,
       { command, idempotency },
-      { written: () => undefined, schemaTableFull: refuseWith(tableFull) },
+      { written: () => undefined, conditionFailed: refuseWith(changed), schemaTableFull: refuseWith(tableFull) },
     );
     // An error would say that nothing was changed. The dry run that continues the report gets it instead.
     const found = await this.stored.run(context, schema, '').catch(() => ({ checked: 0, violations: [], next: '' }));
-    return { ...found, warnings };
+    return { ...found, warnings: [...sideEffects, ...warnings], sideEffects };
   }
 
-  /** @param after - Empty: from the first key. */
-  async dryRun(context: RequestContext, given: Schema, after: string): Promise<SchemaReport> {
-    await this.barrier.wait(context, linearizable);
+  /** An empty `after` begins at the first key. */
+  async tryAttach(
+    context: RequestContext,
+    given: Schema,
+    { ifDigest, after }: Pick<ChangeOptions, 'ifDigest'> & { readonly after: string },
+  ): Promise<SchemaReport> {
     const { schema, warnings } = await this.prepare(given, context.deadline);
-    return { ...(await this.stored.run(context, schema, after)), warnings };
+    const sideEffects = await this.dryRun(context, { scope: schema.scope, ifDigest }, (state) =>
+      attachmentWarnings(state, schema),
+    );
+    return { ...(await this.stored.run(context, schema, after)), warnings: [...sideEffects, ...warnings], sideEffects };
   }
 
   /** @returns How many schemas were removed: 0 or 1. */
-  detach(context: RequestContext, scope: SchemaScope, idempotency: Idempotency | null): Promise<number> {
-    const command = { kind: 'schema', step: 'detach', scope } as const;
-    return this.gateway.propose(context, { command, idempotency }, { deleted: ({ deleted }) => deleted });
+  detach(context: RequestContext, scope: SchemaScope, { ifDigest, idempotency }: ChangeOptions): Promise<number> {
+    const command = { kind: 'schema', step: 'detach', scope, ifDigest } as const;
+    return this.gateway.propose(
+      context,
+      { command, idempotency },
+      { deleted: ({ deleted }) => deleted, conditionFailed: refuseWith(changed) },
+    );
+  }
+
+  tryDetach(context: RequestContext, scope: SchemaScope, ifDigest: number | undefined): Promise<SchemaDeletion> {
+    return this.dryRun(context, { scope, ifDigest }, (state) => ({
+      deleted: Number(state.schemas.table.digestOf(scope) !== 0),
+      warnings: deletionWarnings(state, scope),
+    }));
   }
 
   /** Renders the schemas whose keys the caller may all read. */
-  list<T>(context: RequestContext, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
+  list<T>(
+    context: RequestContext,
+    freshness: Freshness,
+    render: (schemas: readonly (Schema & { readonly digest: number })[]) => T,
+  ): Promise<T> {
     return this.barrier.scan(context, freshness, () => {
-      this.access.require(context, []);
-      const { schemas, auth } = this.store.peek();
-      const mayRead = ({ scope }: Schema): boolean =>
-        this.access.refusal(context, [{ access: 'read', ...scope }]) === null;
-      return render(auth.tokens.required ? schemas.table.all.filter(mayRead) : schemas.table.all);
+      const readable = this.access.readableScopes(context);
+      const { table } = this.store.peek().schemas;
+      const schemas = table.all.filter(({ scope }) => isCovered(scope, readable));
+      return render(schemas.map((schema) => ({ ...schema, digest: table.digestOf(schema.scope) })));
     });
+  }
+
+  /** The concealed keys that the caller may read. In place of a schema that {@link list} withholds, it names the caller's own rules. */
+  concealed(context: RequestContext, freshness: Freshness): Promise<SchemaScope[]> {
+    return this.barrier.scan(context, freshness, () =>
+      intersection(concealedBy(this.store.peek().schemas.table.all), this.access.readableScopes(context)),
+    );
   }
 
   /** Returns the schema as it is stored, once it has compiled. */
@@ -76,18 +113,31 @@ export class SchemaService {
     const { text, warnings } = convertDraft07(given.text);
     const schema = { ...given, text };
     const compilerWarnings = await this.validator.compile(schema, deadline);
-    const ownWarnings = [
-      ...(this.reveals(schema) ? [revealWarning] : []),
-      ...(schema.isNested ? nestedWarnings(text) : []),
-    ];
-    return { schema, warnings: [...ownWarnings, ...warnings, ...compilerWarnings] };
+    return { schema, warnings: [...(schema.isNested ? nestedWarnings(text) : []), ...warnings, ...compilerWarnings] };
   }
 
-  /** Whether a schema would end the concealment of the one that it replaces. */
-  private reveals({ scope, text }: Schema): boolean {
-    const replaced = this.store.peek().schemas.table.all.find((each) => isDeepStrictEqual(each.scope, scope));
-    return replaced !== undefined && isConcealed(JSON.parse(replaced.text)) && !isConcealed(JSON.parse(text));
+  /** Reads the current state, unless the state machine would refuse the change for its permission or condition. */
+  private dryRun<T>(
+    context: RequestContext,
+    { scope, ifDigest }: Pick<Schema, 'scope'> & Pick<ChangeOptions, 'ifDigest'>,
+    read: (state: SettledState) => T,
+  ): Promise<T> {
+    return this.barrier.scan(context, linearizable, () => {
+      this.access.require(context, [{ access: 'admin' }]);
+      const state = this.store.read();
+      if (ifDigest !== undefined && ifDigest !== state.schemas.table.digestOf(scope)) {
+        throw changed();
+      }
+      return read(state);
+    });
   }
+}
+
+function changed(): Problem {
+  return new Problem(
+    'CONDITION_FAILED',
+    'The schema was attached, replaced or deleted since it was read. Nothing was changed; read it again before retrying.',
+  );
 }
 
 function tableFull(): Problem {

@@ -1,20 +1,21 @@
 import { Injectable } from '@nestjs/common';
-import type { SchemaReport, SchemaScope, SchemaViolation } from '../../shared/protocol/schemas.js';
+import type { SchemaReport, SchemaViolation } from '../../shared/protocol/schemas.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import type { RangeResult, Schema } from '../../state-machine/index.js';
+import type { Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { groupLimits } from '../validation/schema-queue.js';
 import { validationBusy, Validator } from '../validation/validator.js';
+import { governedValues } from './governed-values.js';
 
 export const reportedViolationsMax = 100;
 
 /** A report begins no further page after this time. */
 const reportMs = 1000;
 
-const local: Freshness = { consistency: 'stale', minRevision: 0 };
+export const local: Freshness = { consistency: 'stale', minRevision: 0 };
 
 /** Finds the stored values that break a schema, in the state of this node. */
 @Injectable()
@@ -27,13 +28,21 @@ export class StoredValueCheck {
   ) {}
 
   /** Checks some of the keys that follow `after`. @throws Problem OVERLOADED if not even one is checked in time. */
-  async run(context: RequestContext, schema: Schema, after: string): Promise<Omit<SchemaReport, 'warnings'>> {
+  async run(
+    context: RequestContext,
+    schema: Schema,
+    after: string,
+  ): Promise<Omit<SchemaReport, 'warnings' | 'sideEffects'>> {
     const report = { checked: 0, violations: [] as SchemaViolation[], next: after as string | null };
     const untilMs = performance.now() + Math.min(reportMs, context.deadline.timeoutMs / 2);
     do {
       const { items, next, found } = await this.barrier.scan(context, local, () => {
         this.access.require(context, [{ access: 'admin' }]);
-        const page = this.pageOf(schema.scope, report.next);
+        const page = governedValues(this.store.read(), schema.scope, {
+          after: report.next,
+          limit: groupLimits.count,
+          bytesMax: groupLimits.bytes,
+        });
         return { ...page, found: this.validator.check(schema, page.items, context.deadline) };
       });
       const violations = await found;
@@ -52,21 +61,5 @@ export class StoredValueCheck {
       report.next = next;
     } while (report.next !== null && performance.now() < untilMs);
     return report;
-  }
-
-  /** Leaves out the holders of locks, to which no schema applies. */
-  private pageOf(scope: SchemaScope, after: string | null): RangeResult {
-    const { keyspace, locks } = this.store.read();
-    if ('key' in scope) {
-      const stored = keyspace.get(scope.key);
-      return { items: stored === undefined ? [] : [{ ...stored, key: scope.key }], next: null };
-    }
-    const { items, next } = keyspace.current.list({
-      ...scope,
-      after,
-      limit: groupLimits.count,
-      bytesMax: groupLimits.bytes,
-    });
-    return { items: items.filter(({ key }) => locks.holder(key.slice(0, key.lastIndexOf('/')))?.key !== key), next };
   }
 }

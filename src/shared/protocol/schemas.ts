@@ -8,10 +8,25 @@ export type AttachedSchema = SchemaScope & {
   /** The schema describes one object with a member for each path segment after the prefix, instead of each value. */
   readonly nested: boolean;
   readonly schema: JsonSchema;
+  /** Identifies the contents, for the condition `ifDigest`. Nodes of 0.8.0 report none. */
+  readonly digest: number;
 };
 
 export interface SchemaList {
   readonly schemas: readonly AttachedSchema[];
+}
+
+/** The response of `GET /schema/concealed`. */
+export interface ConcealedList {
+  readonly concealed: readonly SchemaScope[];
+}
+
+/** What deleting a schema would do. */
+export interface SchemaDeletion {
+  /** 0 if there is no such schema, and otherwise 1. */
+  readonly deleted: number;
+  /** About values that are no longer concealed, and lasting versions that are discarded. */
+  readonly warnings: readonly string[];
 }
 
 /** The first rule that a value breaks. The error `SCHEMA_VIOLATION` has it as `violation`. */
@@ -36,8 +51,10 @@ export interface SchemaReport {
   readonly violations: readonly SchemaViolation[];
   /** Null if all values were checked. Otherwise pass it as `after` in a dry run. */
   readonly next: string | null;
-  /** About rules that are not checked or that refuse valid keys of a tree, and about values that are no longer concealed. */
+  /** About rules that are not checked or that refuse valid keys of a tree, and about side effects. */
   readonly warnings: readonly string[];
+  /** Those of the `warnings` to confirm before attaching: values are no longer concealed, or increments are refused. */
+  readonly sideEffects: readonly string[];
 }
 
 /**

@@ -9,16 +9,21 @@ import { readKey, readPrefix } from './value-codec.js';
  *   scope     u8 0 and a key text, or 1 and a prefix text
  *   schema    scope, isNested u8, text
  *   schemas   count u32, then each schema
- *   command   step u8, then a schema or a scope
+ *   command   step u8, ifDigest u53 if the step is conditional, then a schema or a scope
  *   check     digest u53, then a block with one byte for each invalid position
  *
  * Every reader throws MalformedBytesError.
  */
 
 const stepBytes = { attach: 1, detach: 2 } as const;
+const conditionalStepBytes = { attach: 3, detach: 4 } as const;
 
 export function writeSchemaCommand(writer: ByteWriter, command: SchemaCommand): void {
-  writer.u8(stepBytes[command.step]);
+  if (command.ifDigest === undefined) {
+    writer.u8(stepBytes[command.step]);
+  } else {
+    writer.u8(conditionalStepBytes[command.step]).u53(command.ifDigest);
+  }
   if (command.step === 'attach') {
     writeSchema(writer, command.schema);
   } else {
@@ -33,6 +38,10 @@ export function readSchemaCommand(reader: ByteReader): SchemaCommand {
       return { kind: 'schema', step: 'attach', schema: readSchema(reader) };
     case stepBytes.detach:
       return { kind: 'schema', step: 'detach', scope: readScope(reader) };
+    case conditionalStepBytes.attach:
+      return { kind: 'schema', step: 'attach', ifDigest: reader.u53(), schema: readSchema(reader) };
+    case conditionalStepBytes.detach:
+      return { kind: 'schema', step: 'detach', ifDigest: reader.u53(), scope: readScope(reader) };
     default:
       throw new NewerFormatError(`a schema command has no step ${step}`);
   }

@@ -15,9 +15,11 @@ export interface Schema {
 }
 
 /** `attach` replaces the schema of the same scope. Needs `schemaLevel`. */
-export type SchemaCommand = { readonly kind: 'schema' } & (
-  { readonly step: 'attach'; readonly schema: Schema } | { readonly step: 'detach'; readonly scope: KeyScope }
-);
+export type SchemaCommand = {
+  readonly kind: 'schema';
+  /** Nothing changes unless `SchemaTable.digestOf` the scope is this one. Needs `schemaConditionLevel`. */
+  readonly ifDigest?: number;
+} & ({ readonly step: 'attach'; readonly schema: Schema } | { readonly step: 'detach'; readonly scope: KeyScope });
 
 /** What the proposing node found when it validated the values of a command. Needs `schemaLevel`. */
 export interface SchemaCheck {

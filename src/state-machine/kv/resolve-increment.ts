@@ -66,7 +66,7 @@ function isTested(key: string, transaction: Transaction | undefined): boolean {
 }
 
 /** Null unless the value is a safe integer in digits. `-0` is 0. */
-function integerOf({ value, isBytes }: Value): number | null {
+export function integerOf({ value, isBytes }: Value): number | null {
   const text = isBytes === true || value.length > integerBytesMax ? '' : decodeText(value);
   const number = /^[ \t\r\n]*-?\d+[ \t\r\n]*$/.test(text) ? Number(text) : NaN;
   return Number.isSafeInteger(number) ? number + 0 : null;

@@ -24,6 +24,7 @@ export class SchemaTable {
   readonly bytes: number;
   /** Adds nothing to the checksum of the state while there are no schemas. */
   readonly checksum: Hash64;
+  private readonly digests = new Map<string, number>();
   private readonly byKey = new Map<string, Schema>();
   private readonly byPrefix: NestedPrefixes<{ readonly prefix: string; readonly schema: Schema }>;
 
@@ -35,7 +36,9 @@ export class SchemaTable {
     const sum = new Checksum();
     for (const schema of this.all) {
       const { scope, isNested, text } = schema;
-      sum.add(new EntryHasher(hashDomain).text(idOf(scope)).number(Number(isNested)).text(text).finish());
+      const hash = new EntryHasher(hashDomain).text(idOf(scope)).number(Number(isNested)).text(text).finish();
+      sum.add(hash);
+      this.digests.set(idOf(scope), (hash.high >>> 12) * 2 ** 32 + (hash.low >>> 0) + 1);
       if ('key' in scope) {
         this.byKey.set(scope.key, schema);
       }
@@ -58,6 +61,11 @@ export class SchemaTable {
 
   get usedBytes(): number {
     return this.bytes + this.all.length * overheadBytes;
+  }
+
+  /** Identifies the contents of a scope's schema by 52 bits. It is 0 only if the scope has none (ADR 46). */
+  digestOf(scope: KeyScope): number {
+    return this.digests.get(idOf(scope)) ?? 0;
   }
 
   with(schema: Schema): SchemaTable {

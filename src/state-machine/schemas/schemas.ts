@@ -42,8 +42,12 @@ export class Schemas {
   apply(command: SchemaCommand): GrowthResultOf<SchemaCommand> {
     const before = this.current;
     const { revision } = this.keyspace;
+    const scope = command.step === 'attach' ? command.schema.scope : command.scope;
+    if (command.ifDigest !== undefined && command.ifDigest !== before.digestOf(scope)) {
+      return { kind: 'conditionFailed', revision, modRevision: null };
+    }
     if (command.step === 'detach') {
-      this.activate(before.without(command.scope));
+      this.activate(before.without(scope));
       return { kind: 'deleted', revision, deleted: before.all.length - this.current.all.length };
     }
     const after = before.with(command.schema);

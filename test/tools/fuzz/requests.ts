@@ -62,7 +62,7 @@ const headerNames = [
 const withoutInput = [
   ...['cluster', 'cluster/founding', 'cluster/recovery', 'cluster/warnings'],
   ...['backup', 'status', 'livez', 'readyz', 'probe', 'metrics'],
-  ...['token', 'token/self', 'rights', 'rights/visitors', 'schema', 'limit'],
+  ...['token', 'token/self', 'rights', 'rights/visitors', 'schema', 'schema/concealed', 'limit'],
 ]
   .map((path) => `GET /${path}`)
   .concat('POST /session', 'DELETE /session', 'POST /cluster/level');
@@ -100,7 +100,7 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [10, 'GET /watch', watch],
   [2, 'GET /discovery/prometheus', (inputs) => ({ query: { service: inputs.prefix() } })],
   [3, 'PUT /schema', putSchema],
-  [3, 'DELETE /schema', (inputs) => ({ query: schemaScope(inputs) })],
+  [3, 'DELETE /schema', (inputs) => ({ query: { ...schemaScope(inputs), ...inputs.maybe(0.2, { 'dry-run': true }) } })],
   [3, 'GET /usage', usage],
   [5, 'PUT /limit', putLimit],
   [3, 'DELETE /limit', (inputs) => ({ query: { prefix: inputs.prefix() } })],
@@ -263,7 +263,8 @@ function putSchema(inputs: Inputs): Parts {
 }
 
 function schemaScope(inputs: Inputs): Query {
-  return inputs.random.chance(0.5) ? { key: inputs.key() } : { prefix: inputs.prefix() };
+  const scope: Query = inputs.random.chance(0.5) ? { key: inputs.key() } : { prefix: inputs.prefix() };
+  return { ...scope, ...inputs.maybe(0.2, { ifDigest: inputs.oneOf([0, 1]) }) };
 }
 
 function usage(inputs: Inputs): Parts {

@@ -1,19 +1,19 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { encodeText } from '../../../src/shared/lib/bytes.js';
-import { schemaBytesMax, schemaLevel } from '../../../src/state-machine/index.js';
-import type { Command, PutCommand } from '../../../src/state-machine/index.js';
+import { schemaBytesMax, schemaConditionLevel, schemaLevel } from '../../../src/state-machine/index.js';
+import type { Command, PutCommand, SchemaCommand } from '../../../src/state-machine/index.js';
 import { SchemaTable } from '../../../src/state-machine/schemas/schema-table.js';
 import { Driver } from './driver.js';
 
 const value = encodeText('1');
 const put = (key: string): PutCommand => ({ kind: 'put', entries: [{ key, value }], condition: null });
-const attach = (prefix: string, text = 'true'): Command => ({
+const attach = (prefix: string, text = 'true'): SchemaCommand => ({
   kind: 'schema',
   step: 'attach',
   schema: { scope: { prefix }, isNested: false, text },
 });
-const detach = (prefix: string): Command => ({ kind: 'schema', step: 'detach', scope: { prefix } });
+const detach = (prefix: string): SchemaCommand => ({ kind: 'schema', step: 'detach', scope: { prefix } });
 const checkOf = (node: Driver, invalid: number[] = []) => ({
   check: { digest: node.store.peek().schemas.table.digest, invalid },
 });
@@ -61,6 +61,31 @@ test('the verdict of a deleted schema does not count', () => {
   expect(node.apply(put('a/1'), invalid).kind).toBe('schemaViolation');
   node.apply(detach('a/'));
   expect(node.apply(put('a/1'), invalid).kind).toBe('schemaOutdated');
+});
+
+test('a conditional change is applied only to the schema with its digest', () => {
+  const node = new Driver(schemaConditionLevel);
+  const digest = () => node.store.peek().schemas.table.digestOf({ prefix: 'a/' });
+  const kindOf = (command: SchemaCommand, ifDigest: number) => node.apply({ ...command, ifDigest }).kind;
+  expect([kindOf(attach('a/'), 0), kindOf(attach('a/', '{}'), 0)]).toEqual(['written', 'conditionFailed']);
+  const first = digest();
+  node.apply(attach('b/'));
+  expect(kindOf(attach('a/', '{}'), first)).toBe('written');
+  const checksum = node.store.checksum();
+  expect([kindOf(attach('a/'), first), kindOf(detach('a/'), first)]).toEqual(['conditionFailed', 'conditionFailed']);
+  expect(node.store.checksum()).toBe(checksum);
+  expect(node.reloaded().peek().schemas.table.digestOf({ prefix: 'a/' })).toBe(digest());
+  expect([kindOf(detach('a/'), digest()), kindOf(attach('a/'), first)]).toEqual(['deleted', 'conditionFailed']);
+});
+
+test('a late attempt of a refused change stays refused once its condition holds', () => {
+  const node = new Driver(schemaConditionLevel);
+  const idempotency = { key: 'k', fingerprint: 'f', retentionMs: 1000 };
+  const attempt = () => node.apply({ ...attach('a/', '{}'), ifDigest: 0 }, { idempotency });
+  node.apply(attach('a/'));
+  const refusal = attempt();
+  node.apply(detach('a/'));
+  expect([refusal.kind, attempt()]).toEqual(['conditionFailed', refusal]);
 });
 
 test('schemas are part of the checksum and of snapshots', () => {

@@ -36,3 +36,8 @@ export function scopeOf(query: QueryParameters): SchemaScope {
   }
   return key === null ? { prefix: checkedPrefix(prefix ?? '') } : { key: checkedKey(key) };
 }
+
+/** @throws Problem INVALID_PARAMETER. */
+export function ifDigestOf(query: QueryParameters): number | undefined {
+  return query.integer('ifDigest', { min: 0, max: Number.MAX_SAFE_INTEGER }) ?? undefined;
+}

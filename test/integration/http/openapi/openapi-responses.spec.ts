@@ -136,6 +136,11 @@ test('schemas', async () => {
   await expectStatus(422, 'PUT /key/typed', { body: 'text' });
   await ok('POST /batch', { operations: [{ op: 'put', key: 'typed', value: 'text' }] });
   await ok('GET /schema');
+  await expectStatus(412, 'PUT /schema?key=typed&ifDigest=0', { body: {} });
+  await expectStatus(412, 'DELETE /schema?key=typed&ifDigest=0');
+  await ok('PUT /schema?key=typed', { writeOnly: true });
+  await ok('GET /schema/concealed');
+  await ok('DELETE /schema?key=typed&dry-run=true');
   await ok('DELETE /schema?key=typed');
 });
 

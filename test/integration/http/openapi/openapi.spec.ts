@@ -106,6 +106,7 @@ test('every route is in the document, and nothing else', () => {
     'GET /rights',
     'GET /rights/visitors',
     'GET /schema',
+    'GET /schema/concealed',
     'GET /status',
     'GET /token',
     'GET /token/self',

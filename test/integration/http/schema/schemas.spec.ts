@@ -87,7 +87,14 @@ test('the retry of a write from before the schema gets its result', async () => 
   await detach();
   const write = () => send('PUT /key/flags/a', bad, { 'idempotency-key': 'early' });
   const first = await write();
-  expect(await attach()).toEqual({ status: 200, checked: 1, violations: [violation], next: null, warnings: [] });
+  expect(await attach()).toEqual({
+    status: 200,
+    checked: 1,
+    violations: [violation],
+    next: null,
+    warnings: [],
+    sideEffects: [],
+  });
   expect(await write()).toEqual({ ...first, status: 200 });
 });
 
@@ -131,7 +138,10 @@ test('a restore replaces the schemas, unless its backup is from before there wer
   expect(await send('POST /restore', damaged)).toMatchObject({ code: 'INVALID_BACKUP' });
   for (const file of [backup, await backupFile({ ...empty, level: schemaLevel - 1 })]) {
     expect(await send('POST /restore', file)).toMatchObject({ status: 200 });
-    expect(await send('GET /schema')).toEqual({ status: 200, schemas: [{ ...scope, nested: false, schema }] });
+    expect(await send('GET /schema')).toEqual({
+      status: 200,
+      schemas: [{ ...scope, nested: false, digest: expect.any(Number), schema }],
+    });
   }
 });
 
@@ -153,6 +163,7 @@ test("the chart's schema is stored as 2020-12, which earlier releases evaluate, 
   expect((await send('GET /schema')).schemas).toContainEqual({
     key: 'chart',
     nested: false,
+    digest: expect.any(Number),
     schema: expect.objectContaining({ $schema: 'https://json-schema.org/draft/2020-12/schema' }),
   });
   expect(await send('PUT /key/chart', values)).toMatchObject({ status: 200 });

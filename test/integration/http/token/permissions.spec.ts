@@ -97,6 +97,7 @@ describe('every operation of the API document', () => {
         ...forAnyToken.map((name) => `${name} ${name.startsWith('GET') ? 200 : 204}`),
         // They cover only the keys that the token may read.
         'GET /schema 200',
+        'GET /schema/concealed 200',
         'GET /usage 200',
         'GET /limit 200',
         // A lease without keys reaches none.

@@ -13,6 +13,7 @@ const forStrangers = [
   'GET /token/self',
   'POST /session',
   'GET /schema',
+  'GET /schema/concealed',
   'GET /usage',
   'GET /limit',
   'POST /lease',
