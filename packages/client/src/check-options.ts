@@ -44,6 +44,7 @@ const checks = {
   graceMs: zeroOrMore,
   id: [(value) => isText(value) && /^[^/]+$/.test(value as string), 'a non-empty string without a slash'],
   idempotencyKey: text,
+  ifDigest: [revision[0], 'the `digest` of a schema, or 0'],
   ifMissing: yesOrNo,
   ifRevision: [(value) => value === '*' || revision[0](value), "a revision (an integer) or '*'"],
   initial: yesOrNo,

@@ -1,6 +1,12 @@
 import { allowHeader } from '../../../src/shared/protocol/backups.js';
 import type { Erased, Holder, Restored } from '../../../src/shared/protocol/answers.js';
-import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/shared/protocol/schemas.js';
+import type {
+  AttachedSchema,
+  JsonSchema,
+  SchemaDeletion,
+  SchemaReport,
+  SchemaScope,
+} from '../../../src/shared/protocol/schemas.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { schedule } from './jobs/schedule.js';
 import type { JobWork, ScheduleOptions } from './jobs/schedule-options.js';
@@ -39,7 +45,7 @@ import type { PublishableSchema } from './schemas/conversion.js';
 import { SchemaPublisher } from './schemas/schema-publisher.js';
 import type { PublishDocumentOptions } from './schemas/schema-publisher.js';
 import { SchemaRequests } from './schemas/schema-requests.js';
-import type { SchemaOptions } from './schemas/schema-requests.js';
+import type { SchemaCondition, SchemaOptions } from './schemas/schema-requests.js';
 import { defaultTransport, tokenFileReader } from './transport/default-transport.js';
 import { withAbortSignals } from './transport/transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
@@ -533,7 +539,7 @@ export class RaftdbClient extends Reader {
    * @param scope - Either `{ key }` or `{ prefix }`.
    */
   async putSchema(scope: SchemaScope, schema: JsonSchema, options: SchemaOptions = {}): Promise<SchemaReport> {
-    checkOptions('putSchema', options, ['nested', 'dryRun', 'after', ...callNames]);
+    checkOptions('putSchema', options, ['nested', 'dryRun', 'after', 'ifDigest', ...callNames]);
     return new SchemaRequests(this.requester, this.keyNames).put(scope, schema, options);
   }
 
@@ -568,15 +574,26 @@ export class RaftdbClient extends Reader {
   }
 
   /** Returns the schemas whose key or prefix this client may read. */
-  async listSchemas(options: CallOptions = {}): Promise<AttachedSchema[]> {
-    checkOptions('listSchemas', options, callNames);
+  async listSchemas(options: CallOptions & Pick<ReadOptions, 'level'> = {}): Promise<AttachedSchema[]> {
+    checkOptions('listSchemas', options, ['level', ...callNames]);
     return new SchemaRequests(this.requester, this.keyNames).list(options);
   }
 
   /** Removes the schema of a key or prefix, and returns whether there was one. */
-  async deleteSchema(scope: SchemaScope, options: CallOptions = {}): Promise<boolean> {
-    checkOptions('deleteSchema', options, callNames);
+  async deleteSchema(scope: SchemaScope, options: SchemaCondition = {}): Promise<boolean> {
+    checkOptions('deleteSchema', options, ['ifDigest', ...callNames]);
     return new SchemaRequests(this.requester, this.keyNames).delete(scope, options);
+  }
+
+  /**
+   * The dry run of {@link deleteSchema}. Its `warnings` say if values would no longer be concealed, or lasting versions
+   * would be discarded.
+   *
+   * @throws RaftdbError `INVALID_PARAMETER` from a node of 0.8.0.
+   */
+  async previewSchemaDeletion(scope: SchemaScope, options: SchemaCondition = {}): Promise<SchemaDeletion> {
+    checkOptions('previewSchemaDeletion', options, ['ifDigest', ...callNames]);
+    return new SchemaRequests(this.requester, this.keyNames).previewDeletion(scope, options);
   }
 
   /**

@@ -34,7 +34,7 @@ export type { TokenProvider } from './requests/attempts/token-source.js';
 export type { RetryOptions } from './requests/raw-call.js';
 export type { PublishableSchema } from './schemas/conversion.js';
 export type { PublishDocumentOptions } from './schemas/schema-publisher.js';
-export type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
+export type { PublishOptions, SchemaCondition, SchemaOptions } from './schemas/schema-requests.js';
 export type {
   Comparison,
   Operation,
@@ -84,6 +84,7 @@ export type {
 export type {
   AttachedSchema,
   JsonSchema,
+  SchemaDeletion,
   SchemaReport,
   SchemaScope,
   SchemaViolation,

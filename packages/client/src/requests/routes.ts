@@ -26,6 +26,7 @@ const clusterChange: Route = { kind: 'clusterChange' };
 const dataRead: Route = { kind: 'read', proxyKind: 'read' };
 const dataWrite: Route = { kind: 'write', proxyKind: 'write' };
 const keyWrite: Route = { ...dataWrite, finalCodes: ['CONDITION_FAILED', 'LOCK_LOST', 'LEASE_NOT_FOUND'] };
+const schemaWrite: Route = { ...write, finalCodes: ['CONDITION_FAILED'] };
 
 /** `LEASE_NOT_FOUND` is not final: another attempt may find the key to increment, or take a branch without that lease. */
 const computedWrite: Route = { ...dataWrite, finalCodes: ['OUT_OF_RANGE', 'NOT_AN_INTEGER', 'LOCK_LOST'] };
@@ -63,8 +64,9 @@ export const routes: Readonly<Record<`${Method} /${string}`, Route>> = {
   'DELETE /limit': dataWrite,
 
   'GET /schema': read,
-  'PUT /schema': write,
-  'DELETE /schema': write,
+  'GET /schema/concealed': read,
+  'PUT /schema': schemaWrite,
+  'DELETE /schema': schemaWrite,
   'GET /backup': read,
   // Only `RaftdbClient.restore` can send a backup.
   'POST /restore': { kind: 'command' },

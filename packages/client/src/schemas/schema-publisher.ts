@@ -65,7 +65,12 @@ export class SchemaPublisher {
       throw refusal(violations[0]);
     }
     const report = await this.requests.put({ key }, published, options);
-    return { ...report, violations: report.violations.length > 0 ? report.violations : violations, warnings };
+    return {
+      ...report,
+      violations: report.violations.length > 0 ? report.violations : violations,
+      warnings,
+      sideEffects: trial.sideEffects,
+    };
   }
 
   private async deletionWarnings(key: string, options: CallOptions): Promise<string[]> {

@@ -1,12 +1,15 @@
 import type {
   AttachedSchema,
   JsonSchema,
+  SchemaDeletion,
   SchemaList,
   SchemaReport,
   SchemaScope,
 } from '../../../../src/shared/protocol/schemas.js';
+import { callOptionsOf } from '../check-options.js';
 import { queryOf } from '../keys.js';
 import type { Namespace } from '../namespace.js';
+import type { ReadOptions } from '../reader.js';
 import type { CallOptions } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
 import { bigintJson } from '../values/bigint-json.js';
@@ -19,7 +22,15 @@ export interface PublishOptions extends CallOptions {
   readonly after?: string | undefined;
 }
 
-export interface SchemaOptions extends PublishOptions {
+export interface SchemaCondition extends CallOptions {
+  /**
+   * The call fails with `CONDITION_FAILED` unless the present schema has this `digest`. With 0, there must be none. It needs
+   * feature level 10, except in a dry run.
+   */
+  readonly ifDigest?: number;
+}
+
+export interface SchemaOptions extends PublishOptions, SchemaCondition {
   /** The schema describes the tree below the prefix: the key `db/port` is validated as `{ db: { port: value } }`. */
   readonly nested?: boolean | undefined;
 }
@@ -31,30 +42,33 @@ export class SchemaRequests {
     private readonly names: Namespace,
   ) {}
 
-  async put(
-    scope: SchemaScope,
-    schema: JsonSchema,
-    { nested, dryRun, after, ...options }: SchemaOptions,
-  ): Promise<SchemaReport> {
+  async put(scope: SchemaScope, schema: JsonSchema, given: SchemaOptions): Promise<SchemaReport> {
     const { requester, names } = this;
     if (typeof (Object(schema) as Record<string, unknown>).parse === 'function') {
       throw new TypeError('putSchema takes a JSON Schema. For a Zod schema, use publishSchema or z.toJSONSchema().');
     }
-    const query = { ...this.fullScope(scope), nested, 'dry-run': dryRun, after: after && names.fullPrefix(after) };
-    const report = await requester.json<SchemaReport>({
-      ...options,
+    const { nested, dryRun, after } = given;
+    const query = { ...this.target(scope, given), nested, 'dry-run': dryRun, after: after && names.fullPrefix(after) };
+    const report = await requester.json<Omit<SchemaReport, 'sideEffects'>>({
+      ...callOptionsOf(given),
       ...(dryRun === true ? { kind: 'read' } : { kind: 'write', idempotencyKey: requester.newIdempotencyKey() }),
       method: 'PUT',
       path: `/schema${queryOf(query)}`,
       body: jsonOf(schema, requester.format, 'schema'),
     });
     const violations = report.violations.map((violation) => ({ ...names.relativeItem(violation), scope }));
-    return { ...report, violations, next: report.next && names.relative(report.next) };
+    // A node of 0.8.0 does not say which of its warnings are side effects.
+    return { sideEffects: report.warnings, ...report, violations, next: report.next && names.relative(report.next) };
   }
 
-  async list(options: CallOptions): Promise<AttachedSchema[]> {
+  async list({ level, ...options }: CallOptions & Pick<ReadOptions, 'level'>): Promise<AttachedSchema[]> {
     const { requester, names } = this;
-    const text = await requester.text({ ...options, kind: 'read', method: 'GET', path: '/schema' });
+    const text = await requester.text({
+      ...options,
+      kind: 'read',
+      method: 'GET',
+      path: `/schema${queryOf({ level })}`,
+    });
     // The program's format would take a member named `value` for a stored value.
     const { schemas } = (requester.format === JSON ? JSON : bigintJson).parse(text) as SchemaList;
     return schemas
@@ -62,15 +76,32 @@ export class SchemaRequests {
       .map((each) => ('key' in each ? names.relativeItem(each) : { ...each, prefix: names.relative(each.prefix) }));
   }
 
-  async delete(scope: SchemaScope, options: CallOptions): Promise<boolean> {
+  async delete(scope: SchemaScope, given: SchemaCondition): Promise<boolean> {
     const { requester } = this;
-    const call = { ...options, method: 'DELETE', path: `/schema${queryOf(this.fullScope(scope))}` } as const;
     const { deleted } = await requester.json<{ deleted: number }>({
-      ...call,
+      ...callOptionsOf(given),
       kind: 'write',
       idempotencyKey: requester.newIdempotencyKey(),
+      method: 'DELETE',
+      path: `/schema${queryOf(this.target(scope, given))}`,
     });
     return deleted > 0;
+  }
+
+  /** A node of 0.8.0 refuses the parameter, and deletes nothing. */
+  previewDeletion(scope: SchemaScope, given: SchemaCondition): Promise<SchemaDeletion> {
+    const path = `/schema${queryOf({ ...this.target(scope, given), 'dry-run': true })}`;
+    return this.requester.json<SchemaDeletion>({ ...callOptionsOf(given), kind: 'read', method: 'DELETE', path });
+  }
+
+  /** The parameters that name a schema. */
+  private target(scope: SchemaScope, condition: SchemaCondition): SchemaScope & Pick<SchemaCondition, 'ifDigest'> {
+    if ('ifDigest' in condition && condition.ifDigest === undefined) {
+      throw new TypeError(
+        'ifDigest is undefined, so the change would be unconditional. Nodes of 0.8.0 report no digest.',
+      );
+    }
+    return { ...this.fullScope(scope), ifDigest: condition.ifDigest };
   }
 
   private fullScope(given: SchemaScope): SchemaScope {

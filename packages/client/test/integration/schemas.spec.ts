@@ -31,8 +31,22 @@ it('attaches, continues the report, lists and deletes within a namespace', async
   expect(await app.putSchema(scope, schema)).toMatchObject({ checked: 100, next: 'n/199' });
   const rest = await app.putSchema(scope, schema, { dryRun: true, after: 'n/199' });
   expect(rest).toMatchObject({ violations: [{ key: 'n/200', scope }], next: null });
-  expect(await app.listSchemas()).toEqual([{ ...scope, nested: false, schema }]);
+  expect(await app.listSchemas()).toEqual([{ ...scope, nested: false, digest: expect.any(Number), schema }]);
   expect([await app.deleteSchema(scope), await app.deleteSchema(scope)]).toEqual([true, false]);
+});
+
+it('changes a schema on the condition of its digest, and previews its deletion', async () => {
+  const [app, scope, refused] = [store.namespace('conditional/'), { key: 'a' }, { code: 'CONDITION_FAILED' }];
+  await app.putSchema(scope, { writeOnly: true }, { ifDigest: 0 });
+  await expect(app.putSchema(scope, true, { ifDigest: 0 })).rejects.toMatchObject(refused);
+  await expect(app.deleteSchema(scope, { ifDigest: 1 })).rejects.toMatchObject(refused);
+  await expect(app.deleteSchema(scope, { ifDigest: undefined })).rejects.toThrow('unconditional');
+  expect(await app.previewSchemaDeletion(scope)).toEqual({
+    deleted: 1,
+    warnings: [expect.stringContaining('concealing')],
+  });
+  const [attached] = await app.listSchemas({ level: 'stale' });
+  expect(await app.deleteSchema(scope, { ifDigest: attached?.digest ?? 0 })).toBe(true);
 });
 
 it('lists a schema as plain JSON, whatever the format of values is', async () => {
