@@ -1,13 +1,14 @@
 import type { Command } from 'commander';
-import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
 import type {
   AttachedSchema,
   JsonSchema,
+  SchemaDeletion,
   SchemaReport,
   SchemaScope,
   SchemaViolation,
 } from '../../../../src/shared/protocol/schemas.js';
 import { compactJson } from '../../../client/src/exact-json.js';
+import { hasCode } from '../../../client/src/index.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { bigintJson } from '../../../client/src/values/bigint-json.js';
 import { withClient } from '../command.js';
@@ -30,8 +31,6 @@ interface SetFlags extends ScopeFlags {
   readonly nested?: boolean;
 }
 
-const revealsWarning = 'Warning: this shows the values that the present schema conceals, including earlier versions.';
-
 export function addSchemaCommands(program: Command): void {
   const schema = program
     .command('schema')
@@ -42,7 +41,7 @@ export function addSchemaCommands(program: Command): void {
     .description('attach a schema in JSON or YAML, and list the values that violate it; - is standard input')
     .option('--nested', 'with --prefix: the schema describes the tree of keys, not each value')
     .option('--dry-run', 'only check the present values; exits with 4 if any violates the schema')
-    .option('-y, --yes', 'accept the warnings, such as that values are no longer concealed')
+    .option('-y, --yes', 'accept the warnings, such as that values are no longer concealed or increments are refused')
     .addHelpText('after', schemaSetHelp)
     .action(withClient<SetFlags>(setSchema));
   scoped('get <key>').description('print a schema').action(withClient<ScopeFlags>(getSchema));
@@ -54,7 +53,8 @@ export function addSchemaCommands(program: Command): void {
   scoped('del <key>')
     .aliases(['delete', 'rm'])
     .description('delete a schema; the values stay')
-    .option('-y, --yes', 'accept that the values are no longer concealed')
+    .option('--dry-run', 'only print the warnings')
+    .option('-y, --yes', 'accept that values are no longer concealed, or that lasting versions are discarded')
     .action(withClient<ScopeFlags>(deleteSchema));
 }
 
@@ -64,9 +64,10 @@ async function setSchema(context: Context<SetFlags>, key = '', file = ''): Promi
     throw new CommandFailure('--nested needs --prefix.', exitCodes.wrongUse);
   }
   const scope = scopeOf(key, options);
-  const report = await putAndCheck(context, scope, await reviewedSchema(context, scope, file));
+  const { schema, sideEffects } = await reviewedSchema(context, scope, file);
+  const report = await putAndCheck(context, scope, schema);
   const { checked, violations, warnings } = report;
-  for (const warning of warnings) {
+  for (const warning of warnings.filter((each) => !sideEffects.includes(each))) {
     output.note(`Warning: ${inLine(warning)}`);
   }
   const action = `${options.dryRun === true ? 'Would attach' : 'Attached'} the schema to ${describe(scope)}`;
@@ -77,17 +78,24 @@ async function setSchema(context: Context<SetFlags>, key = '', file = ''): Promi
   }
 }
 
-async function reviewedSchema(context: Context<SetFlags>, scope: SchemaScope, file: string): Promise<JsonSchema> {
+/** Also returns the side effects that it has printed. */
+async function reviewedSchema(
+  context: Context<SetFlags>,
+  scope: SchemaScope,
+  file: string,
+): Promise<{ schema: JsonSchema; sideEffects: readonly string[] }> {
+  const { client, options } = context;
   const doubts = new Doubts(context);
   if ('key' in scope && scope.key.endsWith('/')) {
     doubts.note(`Warning: without --prefix, the schema does not cover the keys under ${JSON.stringify(scope.key)}.`);
   }
   const schema = await readSchema(file, doubts);
-  if (!isConcealed(schema) && isConcealed((await findSchema(context.client, scope))?.schema)) {
-    doubts.note(revealsWarning);
+  const { sideEffects } = await client.putSchema(scope, schema, { nested: options.nested, dryRun: true });
+  for (const warning of sideEffects) {
+    doubts.note(`Warning: ${inLine(warning)}`);
   }
   await doubts.settle();
-  return schema;
+  return { schema, sideEffects };
 }
 
 async function readSchema(file: string, doubts: Doubts): Promise<JsonSchema> {
@@ -120,7 +128,7 @@ async function putAndCheck(
   } catch (error) {
     throw dryRun === true ? error : partialFailure('The schema is attached, but not all values were checked', error);
   }
-  return { checked, violations, warnings: first.warnings };
+  return { checked, violations, warnings: first.warnings, sideEffects: first.sideEffects };
 }
 
 function violationLine({ key, path, rule, message }: SchemaViolation): string {
@@ -149,14 +157,33 @@ async function deleteSchema(context: Context<ScopeFlags>, key = ''): Promise<voi
   const { client, options, output } = context;
   const scope = scopeOf(key, options);
   const doubts = new Doubts(context);
-  if (isConcealed((await findSchema(client, scope))?.schema)) {
-    doubts.note(revealsWarning);
+  const preview = await previewDeletion(client, scope);
+  for (const warning of preview.warnings) {
+    doubts.note(`Warning: ${inLine(warning)}`);
   }
   await doubts.settle();
-  if (!(await client.deleteSchema(scope))) {
+  const isDryRun = options.dryRun === true;
+  if (isDryRun ? preview.deleted === 0 : !(await client.deleteSchema(scope))) {
     throw noSchema(scope);
   }
-  await output.result({ deleted: 1 }, () => `Deleted the schema of ${describe(scope)}`);
+  await output.result(
+    { deleted: 1, warnings: preview.warnings },
+    () => `${isDryRun ? 'Would delete' : 'Deleted'} the schema of ${describe(scope)}`,
+  );
+}
+
+/** A node of 0.8.0 refuses the dry run. */
+async function previewDeletion(client: RaftdbClient, scope: SchemaScope): Promise<SchemaDeletion> {
+  try {
+    return await client.previewSchemaDeletion(scope);
+  } catch (error) {
+    if (!hasCode(error, 'INVALID_PARAMETER')) {
+      throw error;
+    }
+    const warning =
+      'This node is too old to tell whether concealed values will show, or lasting versions are discarded.';
+    return (await findSchema(client, scope)) ? { deleted: 1, warnings: [warning] } : { deleted: 0, warnings: [] };
+  }
 }
 
 async function findSchema(client: RaftdbClient, scope: SchemaScope): Promise<AttachedSchema | undefined> {

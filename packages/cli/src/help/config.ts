@@ -23,7 +23,7 @@ Output:
   revision and changes. Each change has a type (added, changed or deleted), a JSON Pointer as path,
   and previous and value where they exist.
 
-  Diffs show values only at a terminal or with --diff, and never if the key's schema conceals them
+  Diffs show values only at a terminal or with --diff, and never if a schema conceals them
   (docs/guides/secrets.md). Otherwise they show only paths, and concealed is true.`;
 
 const sharedRules = 'For concurrent changes, --dry-run and the output, see raftctl config --help.';

@@ -61,6 +61,13 @@ it('conceals values from a read-only token, and fails its dry run even without a
   });
 });
 
+it('conceals a value from a token that may not read the whole prefix of the schema', async () => {
+  await raftctl('schema set --prefix secrets/ -', 'writeOnly: true');
+  await raftctl('config set secrets/db password -', 'hidden\n');
+  const reader = (await raftctl('token create narrow --read secrets/db --literal')).out.trim();
+  expect((await raftctl('history secrets/db --diff', '', reader)).out).toContain('+ password: (concealed)');
+});
+
 it('refuses an empty pipe as an override, because its writer may have failed', async () => {
   writeFileSync(join(folder, 'base.yaml'), 'a: 1');
   expect(await raftctl('config apply piped base.yaml -')).toMatchObject({ code: 2 });
@@ -79,8 +86,8 @@ it('prints values into a pipe only with --diff, also as JSON', async () => {
 });
 
 it.each([
-  ['schema del vault', '', 'shows the values'],
-  ['schema set vault -', '{}', 'shows the values'],
+  ['schema del vault', '', 'stop concealing'],
+  ['schema set vault -', '{}', 'stop concealing'],
   ['schema set vault/ -', '{}', 'without --prefix'],
   ['schema set vault -', 'writeOnly: true\nenum: [on]', 'YAML 1.2'],
 ])('runs %s with %j only with --yes', async (command, input, warning) => {
@@ -89,4 +96,16 @@ it.each([
   expect(await raftctl(command, input)).toMatchObject({ code: 2, errors: expect.stringContaining(warning) });
   expect(await raftctl('schema list')).toEqual(before);
   expect(await raftctl(`${command} --yes`, input)).toMatchObject({ code: 0 });
+});
+
+it('refuses increments and discards lasting versions only with --yes', async () => {
+  const warned = (code: number, warning: string) => ({ code, errors: expect.stringContaining(warning) });
+  await raftctl('put hits 1 --json');
+  expect(await raftctl('schema set hits - --dry-run', '{}')).toMatchObject(warned(0, 'Increments will be refused'));
+  expect(await raftctl('schema set hits -', '{}')).toMatchObject(warned(2, 'Increments will be refused'));
+  expect((await raftctl('schema set hits - --yes', '{}')).errors.match(/Warning/g)).toHaveLength(1);
+  await raftctl('put hits 2 --json');
+  expect(await raftctl('schema del hits --dry-run')).toMatchObject(warned(0, 'lasting versions'));
+  expect(await raftctl('schema del hits')).toMatchObject(warned(2, 'lasting versions'));
+  expect(await raftctl('schema del hits --yes')).toMatchObject({ code: 0 });
 });

@@ -1,6 +1,5 @@
 import { MalformedBytesError } from '../../../../../src/shared/lib/bytes.js';
 import { BackupReader, keysIn } from '../../../../../src/backup-format/backup-reader.js';
-import type { JsonSchema } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import { KeySchemas } from '../../config/key-schemas.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
@@ -49,11 +48,7 @@ async function readBackup(bytes: AsyncIterable<Uint8Array>, targets: readonly Pa
     readBlock(block, targetOf, startMs);
   });
   return new KeySchemas(
-    (reader.schemas ?? []).map(({ scope, isNested, text }) => ({
-      ...scope,
-      nested: isNested,
-      schema: JSON.parse(text) as JsonSchema,
-    })),
+    (reader.schemas ?? []).map(({ scope, text }) => ({ ...scope, schema: JSON.parse(text) as unknown })),
   );
 }
 
