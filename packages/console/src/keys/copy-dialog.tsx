@@ -1,13 +1,13 @@
 import type { VNode } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { CopyError, copyKeys, copyLimits } from 'raftdb-client';
 import { asFolder, nameAt } from '../../../../src/shared/rules/folders.js';
 import { asError, describeError } from '../lib/errors.js';
 import { formatBytes, formatCount, plural } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
 import { visibleText } from '../lib/visible-text.js';
-import { concealedKeys } from '../schemas/concealment.js';
-import { useSchemas } from '../schemas/use-schemas.js';
+import { useExposedScope } from '../schemas/concealment.js';
+import { ScopeText } from '../schemas/scope.js';
 import { useSession } from '../session/session.js';
 import { Dialog, DialogButton } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
@@ -100,13 +100,10 @@ function Summary({ kind, name, move }: CopyProps): VNode {
 }
 
 function ExposureWarning({ kind, name, to }: Selection & { readonly to: string }): VNode | null {
-  const { data: schemas } = useSchemas();
-  const concealed = useMemo(() => concealedKeys(schemas ?? []), [schemas]);
-  const sources = [...concealed].filter((key) => (kind === 'key' ? key === name : key.startsWith(name)));
-  const exposed = sources.map((key) => to + key.slice(name.length)).find((key) => !concealed.has(key));
+  const exposed = useExposedScope(kind === 'key' ? { key: name } : { prefix: name }, to);
   return exposed === undefined ? null : (
     <Notice tone="warning" title="A concealed value will be visible at the destination">
-      To keep it concealed, first attach a schema with writeOnly to <UserText text={exposed} />.
+      To keep it concealed, first attach a schema with writeOnly to <ScopeText scope={exposed} />.
     </Notice>
   );
 }

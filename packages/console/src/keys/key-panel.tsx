@@ -5,7 +5,7 @@ import { hrefOf } from '../lib/route.js';
 import { fileOf, typeOf } from '../lib/value.js';
 import { LeaseButton } from '../locks/lease-dialog.js';
 import { Concealable, ConcealButton, RevealScope } from '../schemas/concealable.js';
-import { Concealment } from '../schemas/concealment.js';
+import { readVisibility } from '../schemas/concealment.js';
 import type { Visibility } from '../schemas/concealment.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
@@ -35,13 +35,12 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
   const onErased = (): void => {
     setErasures((count) => count + 1);
   };
-  const concealment = useMemo(() => new Concealment(), [client]);
   const load = async (signal: AbortSignal, previous: PanelData | undefined): Promise<PanelData> => {
     const stored = await followKey(client, name, {
       known: permissions.canList(name) ? previous?.stored : null,
       signal,
     });
-    const visibilityOf = await concealment.read(client, stored?.modRevision ?? 0, signal);
+    const visibilityOf = await readVisibility(client, signal);
     setIntervalMs(pollIntervalMsOf(stored?.value));
     return { stored, visibility: visibilityOf(name) };
   };

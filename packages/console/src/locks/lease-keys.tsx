@@ -5,7 +5,7 @@ import { followKey } from '../keys/stored-key.js';
 import type { StoredKey } from '../keys/stored-key.js';
 import { hrefOf } from '../lib/route.js';
 import { ConcealedPreview } from '../schemas/concealable.js';
-import { Concealment } from '../schemas/concealment.js';
+import { readVisibility } from '../schemas/concealment.js';
 import type { Visibility } from '../schemas/concealment.js';
 import { useSession } from '../session/session.js';
 import type { Session } from '../session/session.js';
@@ -80,7 +80,7 @@ async function readValues(
       }
     }
   }
-  return { found, visibilityOf: await new Concealment().read(client, 0, signal) };
+  return { found, visibilityOf: await readVisibility(client, signal) };
 }
 
 function valueCell(stored: StoredKey | null | undefined, visibility: Visibility): VNode {

@@ -15,7 +15,7 @@ const RevealContext = createContext<{
 }>({ visibility: 'unknown', isRevealed: false });
 
 const reasons = {
-  concealed: 'The schema of this key marks it as a secret with writeOnly.',
+  concealed: 'A schema for this key marks it as a secret with writeOnly.',
   unknown: 'The schemas could not be read, so it may be a secret.',
 };
 

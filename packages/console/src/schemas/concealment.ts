@@ -1,36 +1,39 @@
-import { exactJson } from 'raftdb-client';
-import type { AttachedSchema, RaftdbClient } from 'raftdb-client';
-import { isConcealed } from '../../../../src/shared/protocol/concealed.js';
-import { readSchemas, schemasIntervalMs } from './use-schemas.js';
+import type { RaftdbClient, SchemaScope } from 'raftdb-client';
+import { intersection, isCovered } from '../../../../src/shared/protocol/concealed.js';
+import { useSession } from '../session/session.js';
+import { usePoll } from '../session/use-poll.js';
+import { nameOf } from './scope.js';
 
 /** With `unknown` the schemas could not be read, so the value is concealed as a precaution. */
 export type Visibility = 'visible' | 'concealed' | 'unknown';
 
 /**
- * Decides which values a view conceals. The view asks after it has read its values and before it shows them, so a secret is never
- * judged by schemas that are older than it.
+ * Decides which values a view conceals. The view asks each time after it has read its values and before it shows them, so a secret is
+ * never judged by schemas that are older than it.
  */
-export class Concealment {
-  private known:
-    { readonly revision: number; readonly untilMs: number; readonly keys: ReadonlySet<string> } | undefined;
-
-  /** @param revision - That of the newest value which the view has read. */
-  async read(client: RaftdbClient, revision: number, signal: AbortSignal): Promise<(key: string) => Visibility> {
-    if (this.known?.revision !== revision || performance.now() > this.known.untilMs) {
-      try {
-        const keys = concealedKeys(await readSchemas(client, signal));
-        this.known = { revision, untilMs: performance.now() + schemasIntervalMs, keys };
-      } catch {
-        return () => 'unknown';
-      }
-    }
-    const { keys } = this.known;
-    return (key) => (keys.has(key) ? 'concealed' : 'visible');
+export async function readVisibility(client: RaftdbClient, signal: AbortSignal): Promise<(key: string) => Visibility> {
+  try {
+    const concealed = await readConcealed(client, signal);
+    return (key) => (isCovered({ key }, concealed) ? 'concealed' : 'visible');
+  } catch {
+    return () => 'unknown';
   }
 }
 
-export function concealedKeys(schemas: readonly AttachedSchema[]): Set<string> {
-  // The console's client leaves members named `value` unparsed, also in a schema.
-  const conceals = ({ schema }: AttachedSchema): boolean => isConcealed(JSON.parse(exactJson.stringify(schema)));
-  return new Set(schemas.flatMap((attached) => ('key' in attached && conceals(attached) ? [attached.key] : [])));
+/** A key or prefix at the destination of a copy that is not concealed, although its source is. */
+export function useExposedScope(source: SchemaScope, to: string): SchemaScope | undefined {
+  const { client } = useSession();
+  const { data: concealed = [] } = usePoll((signal) => readConcealed(client, signal), [], 1000);
+  const copyOf = (scope: SchemaScope): SchemaScope => {
+    const name = to + nameOf(scope).slice(nameOf(source).length);
+    return 'key' in scope ? { key: name } : { prefix: name };
+  };
+  return intersection(concealed, [source])
+    .map(copyOf)
+    .find((copy) => !isCovered(copy, concealed));
+}
+
+async function readConcealed(client: RaftdbClient, signal: AbortSignal): Promise<SchemaScope[]> {
+  return (await client.request<{ concealed: SchemaScope[] }>('GET', '/schema/concealed?level=stale', { signal }))
+    .concealed;
 }

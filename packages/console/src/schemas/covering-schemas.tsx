@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import type { AttachedSchema, SchemaScope } from 'raftdb-client';
-import { covers, schemaHref, ScopeText } from './scope.js';
+import { isCovered } from '../../../../src/shared/protocol/concealed.js';
+import { schemaHref, ScopeText } from './scope.js';
 
 /** Links to the schemas that apply to a key, or to the whole of a folder. */
 export function CoveringSchemas({
@@ -10,7 +11,7 @@ export function CoveringSchemas({
   readonly schemas: readonly AttachedSchema[];
   readonly scope: SchemaScope;
 }): VNode | null {
-  const covering = schemas.filter((schema) => covers(schema, scope));
+  const covering = schemas.filter((schema) => isCovered(scope, [schema]));
   return covering.length === 0 ? null : (
     <div class="row">
       {covering.map((schema) => (

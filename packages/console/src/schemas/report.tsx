@@ -13,7 +13,11 @@ interface ReportProps {
   readonly onContinue: (after: string) => void;
 }
 
-export function Report({ report: { checked, violations, next, warnings }, dryRun, onContinue }: ReportProps): VNode {
+export function Report({
+  report: { checked, violations, next, warnings, sideEffects },
+  dryRun,
+  onContinue,
+}: ReportProps): VNode {
   const result = `${plural(violations.length, 'violation')} in ${next === null ? '' : 'the first '}${plural(checked, 'value')}`;
   return (
     <>
@@ -44,13 +48,11 @@ export function Report({ report: { checked, violations, next, warnings }, dryRun
           </p>
         )}
       </Notice>
-      {warnings.length > 0 && (
-        <Notice tone="warning" title="Parts of the schema may not work as intended">
-          {warnings.map((warning) => (
-            <p>{visibleText(warning)}</p>
-          ))}
-        </Notice>
-      )}
+      <Warnings title="This schema has side effects" warnings={sideEffects} />
+      <Warnings
+        title="Parts of the schema may not work as intended"
+        warnings={warnings.filter((warning) => !sideEffects.includes(warning))}
+      />
       {violations.length > 0 && (
         <div class="card">
           <PagedTable
@@ -67,6 +69,22 @@ export function Report({ report: { checked, violations, next, warnings }, dryRun
         </div>
       )}
     </>
+  );
+}
+
+export function Warnings({
+  title,
+  warnings,
+}: {
+  readonly title: string;
+  readonly warnings: readonly string[];
+}): VNode | null {
+  return warnings.length === 0 ? null : (
+    <Notice tone="warning" title={title}>
+      {warnings.map((warning) => (
+        <p>{visibleText(warning)}</p>
+      ))}
+    </Notice>
   );
 }
 

@@ -30,8 +30,3 @@ export function scopeOf(kind: 'key' | 'prefix', name: string): SchemaScope {
 export function schemaHref(scope: SchemaScope): string {
   return hrefOf('schemas', { [kindOf(scope)]: nameOf(scope) });
 }
-
-/** Whether every key of `inner` is in `outer`. */
-export function covers(outer: SchemaScope, inner: SchemaScope): boolean {
-  return 'prefix' in outer ? nameOf(inner).startsWith(outer.prefix) : 'key' in inner && inner.key === outer.key;
-}

@@ -157,7 +157,7 @@ describeWithBrowser('configuration in the web console', () => {
       await tab.button('Save').click();
       await tab.sees('Schema attached: 0 violations');
       expect(await cluster.client.listSchemas()).toEqual([
-        { prefix: 'limits/', nested: true, schema: { ...schema, minimun: 1 } },
+        { prefix: 'limits/', nested: true, digest: expect.any(Number), schema: { ...schema, minimun: 1 } },
       ]);
       await tab.follow('All schemas');
       await tab.row('nested').waitFor();

@@ -172,7 +172,7 @@ describeWithBrowser('documents in the web console', () => {
         headers: { 'retry-after': '60' },
         json: { code: 'TOO_MANY_REQUESTS', detail: '' },
       };
-      await tab.page.route('**/schema?*', (route) => route.fulfill(refusal));
+      await tab.page.route('**/schema/concealed?*', (route) => route.fulfill(refusal));
       await tab.go('keys', { key: 'unsure' });
       await tab.sees('The schemas could not be read');
       expect(await hasLeaked()).toBe(false);

@@ -1,6 +1,6 @@
 import type { FolderOptions, FolderPage, RaftdbClient } from 'raftdb-client';
 import { valueFrom } from '../../lib/value.js';
-import { Concealment } from '../../schemas/concealment.js';
+import { readVisibility } from '../../schemas/concealment.js';
 import type { Connection } from '../../session/connection.js';
 import { compareNames } from '../names.js';
 import { previewBytesMax, previewOf, transferBytesOf } from '../previews.js';
@@ -17,7 +17,6 @@ const pageBytesMax = 256 * 1024;
 
 /** One page of a folder with previews of its values, to be read repeatedly. */
 export class Listing {
-  private readonly concealment = new Concealment();
   private isLarge = false;
   private bytesLeft = previewBytesMax;
   private known = new Map<string, ListedEntry>();
@@ -39,8 +38,7 @@ export class Listing {
     }
     this.known = new Map(entries.map((entry) => [entry.name, entry]));
     entries.sort((one, other) => compareNames(one.name, other.name));
-    const newest = Math.max(0, ...entries.map(({ modRevision }) => modRevision ?? 0));
-    const visibilityOf = await this.concealment.read(this.connection.client, newest, signal);
+    const visibilityOf = await readVisibility(this.connection.client, signal);
     const isConcealed = ({ kind, name }: ListedEntry): boolean => kind === 'key' && visibilityOf(name) !== 'visible';
     return { entries: entries.map((entry) => ({ ...entry, isConcealed: isConcealed(entry) })), next };
   }
