@@ -80,6 +80,7 @@ describeWithHelm('with tokens', () => {
       '/join',
       '/limit',
       '/schema',
+      '/schema/concealed',
       '/status',
       '/token',
       '/token/{id}',
