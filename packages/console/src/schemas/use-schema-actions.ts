@@ -58,7 +58,7 @@ export function useSchemaActions(scope: SchemaScope, draft: SchemaDraft, reload:
       if (result.kind === 'saved') {
         draft.discard();
       }
-      setOutcome({ ...result, edit });
+      setOutcome(result.kind === 'saved' ? { ...result, edit } : result);
     });
   };
   return { isBusy, error, outcome, clear, discard, dryRun, checkMore, save };
