@@ -21,6 +21,12 @@ export class Doubts implements Pick<Output, 'note'> {
     this.context.output.note(warning);
   }
 
+  /** As {@link note}, for what is often intended. Only a person is asked, and a script goes on. */
+  suspect(warning: string): void {
+    this.hasAny ||= canAsk();
+    this.context.output.note(warning);
+  }
+
   get needAnswer(): boolean {
     const { yes, dryRun } = this.context.options;
     return this.hasAny && yes !== true && dryRun !== true;
@@ -53,7 +59,7 @@ export async function confirm(warning: string, signal?: AbortSignal): Promise<vo
 }
 
 /** Whether somebody can see and answer a question. */
-export function canAsk(): boolean {
+function canAsk(): boolean {
   // Nothing more can be read after a value that was typed for `-`.
   return isAttended(process.stdin) && process.stdin.readable && isAttended(process.stderr);
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isCovered } from '../../shared/protocol/concealed.js';
+import { counterWarning } from '../../shared/protocol/schemas.js';
 import type { SchemaScope } from '../../shared/protocol/schemas.js';
 import { integerOf } from '../../state-machine/index.js';
 import type { Schema, SchemaTable, SettledState } from '../../state-machine/index.js';
@@ -39,19 +40,14 @@ function isOnlyConcealer(table: SchemaTable, scope: SchemaScope): boolean {
 /** The store does not record which keys are counters, so every integer that can still be incremented may be one. */
 function counterWarnings(state: SettledState, scope: SchemaScope): string[] {
   const { table } = state.schemas;
-  if (
-    isCovered(
-      scope,
-      table.all.map((schema) => schema.scope),
-    )
-  ) {
+  const governed = table.all.map((schema) => schema.scope);
+  if (isCovered(scope, governed)) {
     return [];
   }
   const { items, next } = governedValues(state, scope, { after: null, limit: searchedKeysMax, keysOnly: true });
   const counter = items.find((item) => integerOf(item) !== null && table.covering(item.key).length === 0);
-  const warning = 'Increments will be refused, because no key with a schema can be incremented.';
   if (counter !== undefined) {
-    return [`${warning} ${JSON.stringify(counter.key)} holds an integer, and may be a counter.`];
+    return [`${counterWarning} ${JSON.stringify(counter.key)} holds an integer, and may be a counter.`];
   }
-  return next === null ? [] : [`${warning} The prefix has too many keys to rule out a counter.`];
+  return next === null ? [] : [`${counterWarning} The prefix has too many keys to rule out a counter.`];
 }

@@ -62,3 +62,6 @@ export interface SchemaReport {
  * characters that the parser skips: https://url.spec.whatwg.org/#url-parsing
  */
 export const urlPatternStart = '^[^!-~]*';
+
+/** Begins the one side effect that is a guess, because the store does not record which keys are counters. */
+export const counterWarning = 'Increments will be refused, because no key with a schema can be incremented.';

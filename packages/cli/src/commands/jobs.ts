@@ -14,7 +14,7 @@ import {
 import { RunRequest } from '../../../client/src/jobs/run-request.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
-import { canAsk, confirm } from '../confirm.js';
+import { Doubts } from '../confirm.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { jobsHelp, runJobHelp } from '../help/locks.js';
 import { shortened } from '../output/output.js';
@@ -105,20 +105,18 @@ function withoutMilliseconds(time: string): string {
   return time.replace(/\.\d+Z$/, 'Z');
 }
 
-async function requestRun({ client, output, options }: Context<JobsFlags>, name = ''): Promise<void> {
+async function requestRun(context: Context<JobsFlags>, name = ''): Promise<void> {
+  const { client, output, options } = context;
   if (options.check !== undefined || options.grace !== undefined) {
     throw new CommandFailure('`jobs run` takes neither --check nor --grace.', exitCodes.wrongUse);
   }
   const request = new RunRequest(client, name);
   let result = await request.send({ addsRun: false });
   if (result.kind === 'unfinished') {
-    const warning = unfinishedRunText(result.unfinished, withoutMilliseconds);
+    const doubts = new Doubts(context);
     // A script relies on its request being queued, whatever the job is doing at that moment.
-    if (options.yes === undefined && canAsk()) {
-      await confirm(warning);
-    } else {
-      output.note(warning);
-    }
+    doubts.suspect(unfinishedRunText(result.unfinished, withoutMilliseconds));
+    await doubts.settle();
     result = await request.send({ addsRun: true });
   }
   if (result.kind === 'missing') {

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { counterWarning } from '../../../../src/shared/protocol/schemas.js';
 import type {
   AttachedSchema,
   JsonSchema,
@@ -92,7 +93,7 @@ async function reviewedSchema(
   const schema = await readSchema(file, doubts);
   const { sideEffects } = await client.putSchema(scope, schema, { nested: options.nested, dryRun: true });
   for (const warning of sideEffects) {
-    doubts.note(`Warning: ${inLine(warning)}`);
+    doubts[warning.startsWith(counterWarning) ? 'suspect' : 'note'](`Warning: ${inLine(warning)}`);
   }
   await doubts.settle();
   return { schema, sideEffects };

@@ -1,5 +1,5 @@
 import type { Deletion, DeletionPage } from '../../../../src/shared/protocol/answers.js';
-import { DeletionSteps } from '../../../../src/shared/rules/deletion-steps.js';
+import { DeletionSteps } from '../../../client/src/deletion-steps.js';
 import type { ReadOptions } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import type { Context } from '../command.js';

@@ -98,12 +98,13 @@ it.each([
   expect(await raftctl(`${command} --yes`, input)).toMatchObject({ code: 0 });
 });
 
-it('refuses increments and discards lasting versions only with --yes', async () => {
+it('warns a script of refused increments, and discards lasting versions only with --yes', async () => {
   const warned = (code: number, warning: string) => ({ code, errors: expect.stringContaining(warning) });
   await raftctl('put hits 1 --json');
   expect(await raftctl('schema set hits - --dry-run', '{}')).toMatchObject(warned(0, 'Increments will be refused'));
-  expect(await raftctl('schema set hits -', '{}')).toMatchObject(warned(2, 'Increments will be refused'));
-  expect((await raftctl('schema set hits - --yes', '{}')).errors.match(/Warning/g)).toHaveLength(1);
+  const attached = await raftctl('schema set hits -', '{}');
+  expect(attached).toMatchObject(warned(0, 'Increments will be refused'));
+  expect(attached.errors.match(/Warning/g)).toHaveLength(1);
   await raftctl('put hits 2 --json');
   expect(await raftctl('schema del hits --dry-run')).toMatchObject(warned(0, 'lasting versions'));
   expect(await raftctl('schema del hits')).toMatchObject(warned(2, 'lasting versions'));

@@ -114,7 +114,7 @@ describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('on a terminal',
     const child = spawn('script', ['-qec', command, '/dev/null'], { env });
     child.stdin.write(`${answer}\n`);
     const { out } = await endOf(child);
-    expect([out.includes('runs once more. Type yes'), await store.get(`f/${answer}/trigger`)]).toEqual([
+    expect([/runs once more.*Type yes/s.test(out), await store.get(`f/${answer}/trigger`)]).toEqual([
       flag === '',
       trigger,
     ]);

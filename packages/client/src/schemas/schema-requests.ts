@@ -57,8 +57,9 @@ export class SchemaRequests {
       body: jsonOf(schema, requester.format, 'schema'),
     });
     const violations = report.violations.map((violation) => ({ ...names.relativeItem(violation), scope }));
-    // A node of 0.8.0 does not say which of its warnings are side effects.
-    return { sideEffects: report.warnings, ...report, violations, next: report.next && names.relative(report.next) };
+    // A node of 0.8.0 knows one side effect, and reports it only as a warning.
+    const sideEffects = report.warnings.filter((warning) => warning.includes('stop concealing'));
+    return { sideEffects, ...report, violations, next: report.next && names.relative(report.next) };
   }
 
   async list({ level, ...options }: CallOptions & Pick<ReadOptions, 'level'>): Promise<AttachedSchema[]> {

@@ -1,14 +1,8 @@
-import { transactionOperationsMax } from './limits.js';
-
-/** As a listing of deleted keys has it. */
-interface Deletion {
-  readonly revision: number;
-  readonly time: string | null;
-  readonly token: string | null;
-}
+import type { Deletion } from '../../../src/shared/protocol/answers.js';
+import { transactionOperationsMax } from '../../../src/shared/rules/limits.js';
 
 /** The deletions of one revision. */
-interface Step extends Deletion {
+interface Step extends Omit<Deletion, 'key'> {
   readonly keyCount: number;
 }
 
