@@ -4,7 +4,6 @@ import type { JobStatus } from 'raftdb-client';
 import { defaultJobPrefix } from '../../../client/src/jobs/job-list.js';
 import { triggerSuffix } from '../../../client/src/jobs/job-record.js';
 import { readJob } from '../../../client/src/jobs/job-status.js';
-import { DialogHost } from '../locks/dialog-host.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { Empty, Loaded } from '../ui/notice.js';
@@ -23,11 +22,9 @@ export function JobsView(): VNode {
   // The token of an application with a namespace has its jobs under that.
   const isReadable = useSession().permissions.scope(defaultJobPrefix).prefixes.length > 0;
   return (
-    <DialogHost>
-      <PrefixView title="Jobs" icon="jobs" initialFilter={isReadable ? defaultJobPrefix : ''}>
-        {(prefix) => <Jobs key={prefix} prefix={prefix} />}
-      </PrefixView>
-    </DialogHost>
+    <PrefixView title="Jobs" icon="jobs" initialFilter={isReadable ? defaultJobPrefix : ''}>
+      {(prefix) => <Jobs key={prefix} prefix={prefix} />}
+    </PrefixView>
   );
 }
 

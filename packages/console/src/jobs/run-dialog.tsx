@@ -7,9 +7,9 @@ import { RunRequest, unfinishedRunOf } from '../../../client/src/jobs/run-reques
 import type { RunRequestResult } from '../../../client/src/jobs/run-request.js';
 import { formatTime } from '../lib/format.js';
 import { visibleText } from '../lib/visible-text.js';
-import { RowButton } from '../locks/dialog-host.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
+import { RowButton } from '../ui/dialog-host.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Checkbox } from '../ui/fields.js';

@@ -75,7 +75,7 @@ function CopyDialog({ kind, name, move, onClose }: CopyProps & Closable): VNode 
       <Summary kind={kind} name={name} move={move} />
       <ExposureWarning kind={kind} name={name} to={to} />
       <Checkbox checked={overwrite} onChecked={setOverwrite}>
-        Overwrite keys that exist at the destination
+        Overwrite keys that exist at the destination. They then expire if their source does.
       </Checkbox>
       {prefix && (
         <Checkbox checked={inSteps} onChecked={setInSteps}>

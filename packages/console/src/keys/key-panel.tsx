@@ -20,7 +20,7 @@ import { DownloadButton } from './files/download-button.js';
 import { UploadDialog } from './files/upload-dialog.js';
 import { EraseDialog } from './history/erase-dialog.js';
 import { History } from './history/history.js';
-import { followKey, isEditable, pollIntervalMsOf } from './stored-key.js';
+import { followKey, isEditable } from './stored-key.js';
 import type { KeyProps, StoredKey } from './stored-key.js';
 
 interface PanelData {
@@ -31,17 +31,13 @@ interface PanelData {
 export function KeyPanel({ name, showsHistory }: { readonly name: string; readonly showsHistory: boolean }): VNode {
   const { client, permissions } = useSession();
   const [intervalMs, setIntervalMs] = useState(1000);
-  const [erasures, setErasures] = useState(0);
-  const onErased = (): void => {
-    setErasures((count) => count + 1);
-  };
   const load = async (signal: AbortSignal, previous: PanelData | undefined): Promise<PanelData> => {
-    const stored = await followKey(client, name, {
-      known: permissions.canList(name) ? previous?.stored : null,
-      signal,
-    });
+    const known = permissions.canList(name) ? previous?.stored : null;
+    const stored = await followKey(client, name, { known, signal });
     const visibilityOf = await readVisibility(client, signal);
-    setIntervalMs(pollIntervalMsOf(stored?.value));
+    // A large value that is sent again at each poll is costly, also to lay out.
+    const isResent = previous !== undefined && known?.modRevision !== stored?.modRevision;
+    setIntervalMs(isResent && (stored?.value.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
     return { stored, visibility: visibilityOf(name) };
   };
   const poll = usePoll(load, [], intervalMs);
@@ -60,10 +56,10 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
               </Notice>
             )}
             <Tabs label="Key" tabs={tabs} current={showsHistory ? 'History' : 'Value'}>
-              <KeyActions {...key} onErased={onErased} />
+              <KeyActions {...key} />
             </Tabs>
             {showsHistory ? (
-              <History key={erasures} {...key} />
+              <History {...key} />
             ) : (
               <Concealable>
                 <Editor {...key} />
@@ -76,7 +72,7 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
   );
 }
 
-function KeyActions({ onErased, ...key }: KeyProps & { readonly onErased: () => void }): VNode {
+function KeyActions(key: KeyProps): VNode {
   const { name, stored } = key;
   const { permissions } = useSession();
   return (
@@ -95,10 +91,7 @@ function KeyActions({ onErased, ...key }: KeyProps & { readonly onErased: () => 
         </DialogButton>
       )}
       {permissions.isAdmin && (
-        <DialogButton
-          class="link danger"
-          dialog={(close) => <EraseDialog name={name} onErased={onErased} onClose={close} />}
-        >
+        <DialogButton class="link danger" dialog={(close) => <EraseDialog name={name} onClose={close} />}>
           Erase history
         </DialogButton>
       )}

@@ -26,7 +26,9 @@ export function NewNames({ kind, name, to }: Selection & { readonly to: string }
           To: (key) => <UserText text={to + key.slice(name.length)} />,
         }}
       />
-      {keys.length > examplesMax && <p class="pager muted">The other keys of the folder are named in the same way.</p>}
+      {keys.length > examplesMax && (
+        <p class="footnote muted">The other keys of the folder are named in the same way.</p>
+      )}
     </div>
   );
 }

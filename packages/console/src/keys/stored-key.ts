@@ -43,11 +43,6 @@ export type SaveResult =
   | { readonly kind: 'saved'; readonly revision: number }
   | { readonly kind: 'conflict'; readonly current: StoredKey | null };
 
-/** A large value is costly to send and to lay out. */
-export function pollIntervalMsOf(value: Value | undefined): number {
-  return (value?.length ?? 0) > 64 * 1024 ? 10_000 : 1000;
-}
-
 /** Reads a key at the serving node. With `known`, which needs permission to list, an unchanged value is not sent again. */
 export async function followKey(
   client: RaftdbClient,

@@ -45,7 +45,7 @@ it.each([
   ['fails', () => Promise.reject(new Error('timeout'))],
 ])('rests in proportion to a costly load that %s', async (_, result) => {
   const load = jest.fn(() => new Promise((resolve) => setTimeout(resolve, 500)).then(result));
-  void new Poller({ load, intervalMs: 1000, restFactor: 10, onData: jest.fn(), onError: jest.fn() }).start();
+  void new Poller({ load, intervalMs: 1000, isCostly: true, onData: jest.fn(), onError: jest.fn() }).start();
   await jest.advanceTimersByTimeAsync(5499);
   expect(load).toHaveBeenCalledTimes(1);
   await jest.advanceTimersByTimeAsync(1);

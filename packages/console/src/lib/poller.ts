@@ -5,13 +5,16 @@ export interface PollerOptions<Data> {
   readonly load: (signal: AbortSignal) => Promise<Data>;
   /** Null: loads until it has succeeded once. */
   readonly intervalMs: number | null;
-  /** The pause after a load is at least this multiple of its duration. */
-  readonly restFactor?: number;
+  /** A slow load gets a longer pause, so that an open tab keeps neither the node nor the network busy. */
+  readonly isCostly?: boolean | undefined;
   readonly onData: (data: Data) => void;
   readonly onError: (error: Error) => void;
 }
 
 const retryMs = 2000;
+
+/** The pause after a costly load, as a multiple of its duration. */
+const restFactor = 10;
 
 /** Repeats a read, one at a time: a browser has only six connections to a host, for all its tabs. */
 export class Poller<Data> {
@@ -50,7 +53,7 @@ export class Poller<Data> {
   }
 
   private startAfter(lastStartMs: number, delayMs: number): void {
-    const restMs = (this.options.restFactor ?? 0) * (performance.now() - lastStartMs);
+    const restMs = this.options.isCostly ? restFactor * (performance.now() - lastStartMs) : 0;
     this.timer = setTimeout(() => void this.start(), Math.max(delayMs, restMs));
   }
 }

@@ -4,24 +4,15 @@ import type { LeaseDetails, RaftdbClient } from 'raftdb-client';
 import { formatCount } from '../lib/format.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
+import { RowButton } from '../ui/dialog-host.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Facts, Remaining } from '../ui/figures.js';
 import { Loaded, Notice } from '../ui/notice.js';
-import { DialogHost, RowButton } from './dialog-host.js';
 import { LeaseKeys } from './lease-keys.js';
 
 /** The ID of a lease, which opens its details. */
 export function LeaseButton({ lease }: { readonly lease: string }): VNode {
-  return (
-    <DialogHost>
-      <LeaseRowButton lease={lease} />
-    </DialogHost>
-  );
-}
-
-/** As {@link LeaseButton}, for a row within a {@link DialogHost}. */
-export function LeaseRowButton({ lease }: { readonly lease: string }): VNode {
   return (
     <RowButton dialog={(close) => <LeaseDialog lease={lease} onClose={close} />}>
       <code>{lease}</code>

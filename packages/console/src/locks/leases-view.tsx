@@ -8,9 +8,8 @@ import { Remaining } from '../ui/figures.js';
 import { Empty, Loaded } from '../ui/notice.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
 import { UserText } from '../ui/user-text.js';
-import { DialogHost } from './dialog-host.js';
 import { abridged } from './holder.js';
-import { LeaseRowButton, readLease } from './lease-dialog.js';
+import { LeaseButton, readLease } from './lease-dialog.js';
 
 /** The API returns all keys of a lease at once, so the list does not ask for those of a larger one. */
 const readKeysMax = 100;
@@ -22,7 +21,7 @@ export function LeasesView(): VNode {
   const path = `/lease${queryOf({ after: pages.cursor, limit: rowsPerPage, level: 'stale' })}`;
   const poll = usePoll((signal) => client.request<LeasePage>('GET', path, { signal }), [path], 2000);
   return (
-    <DialogHost>
+    <>
       <h1>Leases</h1>
       <section class="card leases">
         <Loaded poll={poll}>
@@ -37,7 +36,7 @@ export function LeasesView(): VNode {
                 rows={leases}
                 keyOf={({ lease }) => lease}
                 columns={{
-                  Lease: ({ lease }) => <LeaseRowButton lease={lease} />,
+                  Lease: ({ lease }) => <LeaseButton lease={lease} />,
                   Holds: (lease) => <Holdings {...lease} />,
                   Token: ({ token }) => token ?? unknown,
                   Keys: ({ keyCount }) => formatCount(keyCount),
@@ -49,7 +48,7 @@ export function LeasesView(): VNode {
         </Loaded>
         <Pager pages={pages} next={poll.data?.next ?? null} />
       </section>
-    </DialogHost>
+    </>
   );
 }
 

@@ -5,24 +5,22 @@ import { hrefOf, queryOf } from '../lib/route.js';
 import { visibleText } from '../lib/visible-text.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
+import { RowButton } from '../ui/dialog-host.js';
 import { Remaining } from '../ui/figures.js';
 import { Empty, Loaded } from '../ui/notice.js';
 import { PrefixView } from '../ui/prefix-view.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
 import { UserText } from '../ui/user-text.js';
-import { DialogHost, RowButton } from './dialog-host.js';
 import { abridged, Holder } from './holder.js';
-import { LeaseRowButton } from './lease-dialog.js';
+import { LeaseButton } from './lease-dialog.js';
 import { LockDialog } from './lock-dialog.js';
 import { holderKeyOf, TakeAwayDialog } from './take-away-dialog.js';
 
 export function LocksView(): VNode {
   return (
-    <DialogHost>
-      <PrefixView title="Locks" icon="locks">
-        {(prefix) => <Locks key={prefix} prefix={prefix} />}
-      </PrefixView>
-    </DialogHost>
+    <PrefixView title="Locks" icon="locks">
+      {(prefix) => <Locks key={prefix} prefix={prefix} />}
+    </PrefixView>
   );
 }
 
@@ -112,7 +110,7 @@ function HeldBy({ value, token, heldMs }: LockStatus): VNode {
 function Lease(lock: LockStatus): VNode {
   return (
     <>
-      <LeaseRowButton lease={lock.lease} />
+      <LeaseButton lease={lock.lease} />
       <Remaining {...lock} />
     </>
   );

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { AttachedSchema, SchemaScope } from 'raftdb-client';
 import { submitOnShortcut } from '../keys/editor/value-field.js';
-import { ErrorNotice, Notice } from '../ui/notice.js';
+import { ActionError, Notice, Outcome } from '../ui/notice.js';
 import { ObstacleDialog } from './obstacle-dialog.js';
 import { Report } from './report.js';
 import type { SchemaDraft } from './schema-drafts.js';
@@ -43,9 +43,11 @@ export function SchemaForm({
           onDiscard={discard}
           onDryRun={dryRun}
         />
-        <ErrorNotice error={error} />
+        <ActionError error={error} />
         {outcome && 'report' in outcome && (
-          <Report report={outcome.report} dryRun={outcome.kind === 'tried'} onContinue={checkMore} />
+          <Outcome of={outcome.kind}>
+            <Report report={outcome.report} dryRun={outcome.kind === 'tried'} onContinue={checkMore} />
+          </Outcome>
         )}
       </form>
       {outcome && !('report' in outcome) && (

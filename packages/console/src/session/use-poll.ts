@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { hasCode } from 'raftdb-client';
 import { Poller } from '../lib/poller.js';
+import type { PollerOptions } from '../lib/poller.js';
 import { useSession } from './session.js';
 
 export interface PollState<Data> {
@@ -20,13 +21,12 @@ export interface Poll<Data> extends PollState<Data> {
  *
  * @param subject - What is being read. When it changes, the data of the former subject are dropped.
  * @param intervalMs - Null: reads once.
- * @param restFactor - The pause after a read is at least this multiple of its duration.
  */
 export function usePoll<Data>(
   load: (signal: AbortSignal, previous: Data | undefined) => Promise<Data>,
   subject: readonly unknown[],
   intervalMs: number | null,
-  restFactor = 0,
+  { isCostly }: Pick<PollerOptions<Data>, 'isCostly'> = {},
 ): Poll<Data> {
   const { client, isExpired } = useSession();
   const [, setRendered] = useState<PollState<Data>>();
@@ -43,7 +43,7 @@ export function usePoll<Data>(
     const poller = new Poller<Data>({
       load: (signal) => latestLoad.current(signal, slot.state.data),
       intervalMs,
-      restFactor,
+      isCostly,
       onData: (data) => {
         update({ data, isCurrent: true });
       },

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import type { View } from '../lib/route.js';
 import { usePoll } from '../session/use-poll.js';
+import { DialogHost } from '../ui/dialog-host.js';
 import { Loaded } from '../ui/notice.js';
 import type { dataViewOf } from './data-views.js';
 
@@ -15,13 +16,13 @@ let loaded: typeof dataViewOf | undefined;
 /** The code of these views is loaded on demand, so that the health of a cluster shows quickly on a slow connection. */
 export function DataView({ view, query, title }: DataViewProps): VNode {
   const poll = usePoll(load, [], null);
-  return (
-    loaded?.(view, query) ?? (
-      <>
-        <h1>{title}</h1>
-        <Loaded poll={poll}>{() => null}</Loaded>
-      </>
-    )
+  return loaded ? (
+    <DialogHost page={query}>{loaded(view, query)}</DialogHost>
+  ) : (
+    <>
+      <h1>{title}</h1>
+      <Loaded poll={poll}>{() => null}</Loaded>
+    </>
   );
 }
 

@@ -4,6 +4,7 @@ import { formatTime } from '../lib/format.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { useRemembered } from '../session/use-remembered.js';
+import { RowButton } from '../ui/dialog-host.js';
 import { Dialog, DialogButton } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { TextInput } from '../ui/fields.js';
@@ -72,13 +73,13 @@ function AllTokens(): VNode {
   const poll = usePoll((signal) => client.request<TokenList>('GET', '/token?level=stale', { signal }), [], 5000);
   const Actions = (token: TokenInfo): VNode | false =>
     token.id !== 'root' && (
-      <DialogButton
+      <RowButton
         class="link danger"
         dialog={(close) => <RevokeDialog token={token} onRevoked={poll.refresh} onClose={close} />}
       >
         {token.revoked ? 'Unbind' : 'Revoke'}
         <span class="visually-hidden"> {token.name}</span>
-      </DialogButton>
+      </RowButton>
     );
   return (
     <>

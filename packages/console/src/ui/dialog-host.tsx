@@ -1,14 +1,23 @@
 import { createContext } from 'preact';
 import type { ComponentChildren, VNode } from 'preact';
-import { useContext, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useState } from 'preact/hooks';
 
 type RenderDialog = (close: () => void) => VNode;
 
 const OpenContext = createContext<((dialog: RenderDialog) => void) | null>(null);
 
+interface HostProps {
+  /** The dialog closes when this changes. */
+  readonly page: unknown;
+  readonly children: ComponentChildren;
+}
+
 /** Shows the dialogs of the rows of a live table. A dialog keeps the props that it was opened with, and outlives its row. */
-export function DialogHost({ children }: { readonly children: ComponentChildren }): VNode {
+export function DialogHost({ page, children }: HostProps): VNode {
   const [dialog, setDialog] = useState<VNode | null>(null);
+  useLayoutEffect(() => {
+    setDialog(null);
+  }, [page]);
   const open = (render: RenderDialog): void => {
     setDialog(
       render(() => {

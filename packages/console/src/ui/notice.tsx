@@ -61,7 +61,7 @@ export function Outcome({ of, children }: { readonly of: unknown; readonly child
     element.current?.scrollIntoView({ block: 'nearest' });
   }, [of]);
   return (
-    <div ref={element} class="outcome">
+    <div ref={element} class="outcome stack">
       {children}
     </div>
   );

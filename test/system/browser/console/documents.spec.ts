@@ -177,7 +177,7 @@ describeWithBrowser('documents in the web console', () => {
       await tab.sees('The schemas could not be read');
       expect(await hasLeaked()).toBe(false);
       await tab.page.unrouteAll({ behavior: 'wait' });
-      expect(await tab.value.inputValue()).toBe('"hunter2"');
+      expect(await tab.value.inputValue()).toBe('hunter2');
     });
   });
 });

@@ -48,7 +48,9 @@ describeWithBrowser('the history in the web console', () => {
     await tab.sees('Every member has removed them from its files');
     await tab.auditEverywhere('erased');
     expect(await tab.page.content()).not.toContain('leaked');
-    expect(await Array.fromAsync(cluster.client.history('app/pasted'), ({ type }) => type)).toEqual(['delete']);
+    expect(await cluster.client.request('GET', '/key/app/pasted?history=true')).toMatchObject({
+      changes: [{ type: 'delete' }],
+    });
   });
 
   it('lets the user insist on a key that changes before each write', async () => {

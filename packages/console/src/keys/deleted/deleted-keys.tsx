@@ -1,10 +1,11 @@
 import type { VNode } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import type { Deletion } from '../../../../../src/shared/protocol/answers.js';
 import { formatTime, plural, unknown } from '../../lib/format.js';
 import { hrefOf } from '../../lib/route.js';
 import { visibleText } from '../../lib/visible-text.js';
 import { useSession } from '../../session/session.js';
+import { RowButton } from '../../ui/dialog-host.js';
 import { Empty, ErrorNotice, Notice } from '../../ui/notice.js';
 import { PagedTable } from '../../ui/table.js';
 import { UserText } from '../../ui/user-text.js';
@@ -28,21 +29,14 @@ export function DeletedKeys({ prefix, text }: { readonly prefix: string; readonl
     newSearch(deletedKeys, { ...permissions.scope(prefix), keys: [] }, text),
   );
   const rows = useMemo(() => rowsOf(search.matches, text === '' ? prefix : null), [search]);
-  // Here, because a row goes as soon as its first keys are back.
-  const [restored, setRestored] = useState<Selection | null>(null);
   const canWrite = ({ kind, name }: Selection): boolean =>
     kind === 'key' ? permissions.canWrite(name) : permissions.canWritePrefix(name);
   const restoreButton = (selection: Selection, label: string): VNode | false =>
     canWrite(selection) && (
-      <button
-        class="link"
-        onClick={() => {
-          setRestored(selection);
-        }}
-      >
+      <RowButton dialog={(close) => <RestoreDialog kind={selection.kind} name={selection.name} onClose={close} />}>
         {label}
         <span class="visually-hidden"> {visibleText(selection.name, 'name')}</span>
-      </button>
+      </RowButton>
     );
   const link = ({ kind, name, keyCount }: Row): VNode => (
     <>
@@ -77,14 +71,6 @@ export function DeletedKeys({ prefix, text }: { readonly prefix: string; readonl
         </Notice>
       )}
       {rows.length === 0 && text === '' && !poll.error && <Nothing isLoading={!poll.data} />}
-      {restored && (
-        <RestoreDialog
-          {...restored}
-          onClose={() => {
-            setRestored(null);
-          }}
-        />
-      )}
     </>
   );
 }

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { Deletion } from '../../../../../src/shared/protocol/answers.js';
-import { DeletionSteps } from '../../../../../src/shared/rules/deletion-steps.js';
+import { DeletionSteps } from '../../../../client/src/deletion-steps.js';
 import { formatCount, plural } from '../../lib/format.js';
 import { hrefOf } from '../../lib/route.js';
 import { useSession } from '../../session/session.js';

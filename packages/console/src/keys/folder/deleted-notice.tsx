@@ -6,7 +6,7 @@ import { plural } from '../../lib/format.js';
 import { endpoint } from '../../session/connection.js';
 import { useSession } from '../../session/session.js';
 import { usePoll } from '../../session/use-poll.js';
-import { DialogButton } from '../../ui/dialog.js';
+import { RowButton } from '../../ui/dialog-host.js';
 import { Notice } from '../../ui/notice.js';
 import { RestoreDialog } from '../deleted/restore-dialog.js';
 
@@ -34,12 +34,11 @@ export function DeletedNotice({ prefix, result, onRestored }: NoticeProps): VNod
       </>
     ) : (
       <>
-        <DialogButton
-          class="link"
+        <RowButton
           dialog={(close) => <RestoreDialog kind="folder" name={prefix} onRestored={onRestored} onClose={close} />}
         >
           Undo
-        </DialogButton>{' '}
+        </RowButton>{' '}
         restores them, except keys with a lease or TTL. So does this command
         {result.deleted > treeKeysMax && `, for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
         <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>

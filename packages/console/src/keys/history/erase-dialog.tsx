@@ -12,18 +12,12 @@ import type { Closable } from '../../ui/dialog.js';
 import { Loaded, Notice } from '../../ui/notice.js';
 import { UserText } from '../../ui/user-text.js';
 
-interface EraseProps extends Closable {
-  readonly name: string;
-  readonly onErased: () => void;
-}
-
-export function EraseDialog({ name, onErased, onClose }: EraseProps): VNode {
+export function EraseDialog({ name, onClose }: Closable & { readonly name: string }): VNode {
   const { client } = useSession();
   const [erased, setErased] = useState<Erased>();
   const cluster = usePoll((signal) => client.request<Cluster>('GET', '/cluster', { signal }), [], null);
   const run = async (): Promise<void> => {
     setErased(await client.erase(name));
-    onErased();
   };
   if (erased !== undefined) {
     return (

@@ -9,7 +9,7 @@ import { Empty, Loaded } from '../../ui/notice.js';
 import { Pager, usePages } from '../../ui/table.js';
 import { DownloadButton } from '../files/download-button.js';
 import { ReplaceDialog } from '../replace-dialog.js';
-import { isEditable, pollIntervalMsOf } from '../stored-key.js';
+import { isEditable } from '../stored-key.js';
 import type { KeyProps } from '../stored-key.js';
 import { DiffView } from './diff-view.js';
 import type { Side } from './diff-view.js';
@@ -21,10 +21,8 @@ export function History({ name, stored, onWritten }: KeyProps): VNode {
   const { client } = useSession();
   const pages = usePages<number>();
   const [reloads, setReloads] = useState(0);
-  const [intervalMs, setIntervalMs] = useState(1000);
   const load = async (signal: AbortSignal, shown: Versions | undefined): Promise<Versions> => {
     const oldest = shown?.older ?? shown?.versions.at(-1);
-    setIntervalMs(pollIntervalMsOf(oldest?.value));
     if (shown && oldest && (await hasVersion(client, name, { revision: oldest.revision, level: 'stale', signal }))) {
       return shown;
     }
@@ -35,7 +33,7 @@ export function History({ name, stored, onWritten }: KeyProps): VNode {
     }
     return page;
   };
-  const poll = usePoll(load, [pages.cursor, reloads], intervalMs);
+  const poll = usePoll(load, [pages.cursor, reloads], 1000, { isCostly: true });
   const showLatest = async (): Promise<void> => {
     await onWritten();
     pages.setTrail([]);

@@ -51,7 +51,7 @@ export function UsageDetails({ prefix, report, limits }: UsageProps): VNode {
                   }}
                 />
                 {usage.folderCount > usage.folders.length && (
-                  <p class="pager muted">These are the largest of {plural(usage.folderCount, 'folder')}.</p>
+                  <p class="footnote muted">These are the largest of {plural(usage.folderCount, 'folder')}.</p>
                 )}
               </>
             )

@@ -16,9 +16,6 @@ export interface FolderUsage {
 const foldersMax = 100;
 const intervalMs = 4000;
 
-/** A node may have to visit each key for a report, and an open tab must not keep it busy with that. */
-const restFactor = 10;
-
 export function useUsage(prefix: string): FolderUsage {
   const { client, permissions } = useSession();
   const canList = permissions.canList(prefix);
@@ -29,12 +26,13 @@ export function useUsage(prefix: string): FolderUsage {
     [canList],
     intervalMs,
   );
+  // A node may have to visit each key for this.
   const path = `/usage${queryOf({ prefix, limit: foldersMax, level: 'stale' })}`;
   const report = usePoll<UsageReport | null>(
     async (signal) => (canRead ? client.request('GET', path, { signal }) : null),
     [canRead],
     intervalMs,
-    restFactor,
+    { isCostly: true },
   );
   const limits = usePoll(
     async (signal) => (await client.request<LimitList>('GET', '/limit?level=stale', { signal })).limits,
