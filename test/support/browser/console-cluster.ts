@@ -6,6 +6,7 @@ import { exactJson, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { CreatedToken, TokenRule } from '../../../src/shared/protocol/tokens.js';
 import { patienceMs } from '../eventually.js';
 import { FreshBrowser } from './browser.js';
+import { Failpoints } from '../cluster/failpoints.js';
 import { ProcessCluster, quickBootstrap, stableLeader } from '../cluster/process-cluster.js';
 import { ConsolePage } from './console-page.js';
 
@@ -25,6 +26,11 @@ interface ConsoleClusterOptions {
   readonly flags?: () => readonly string[];
   /** Three nodes that can elect a leader, instead of a stable leader and the follower that serves the console. */
   readonly hasFailover?: boolean;
+  readonly nodeCount?: number;
+  /** Whether {@link ConsoleCluster.failpoints} has an effect. */
+  readonly hasFailpoints?: boolean;
+  /** Further flags for the browser, read when it starts. */
+  readonly browserFlags?: () => readonly string[];
 }
 
 /** Nodes that require tokens and a browser, shared by the tests of the enclosing suite. */
@@ -37,24 +43,32 @@ export class ConsoleCluster {
   private folder: string;
   private readonly tabs: ConsolePage[] = [];
 
-  constructor({ flags = () => [], hasFailover = false }: ConsoleClusterOptions = {}) {
+  constructor(options: ConsoleClusterOptions = {}) {
+    const { flags = () => [], browserFlags = () => [], hasFailover = false, hasFailpoints = false } = options;
     beforeAll(async () => {
       this.folder = await mkdtemp(join(tmpdir(), 'raftdb-console-'));
       await writeFile(join(this.folder, 'root'), secret, { mode: 0o600 });
-      this.nodes = await ProcessCluster.start(hasFailover ? 3 : 2, [
+      const nodeFlags = [
         `--root-token-file=${join(this.folder, 'root')}`,
         `--store-bytes-max=${12 * mebibyte}`,
         `--history-bytes-max=${4 * mebibyte}`,
         // A busy machine must not start elections of its own.
         ...(hasFailover ? ['--election-timeout-ms=3000'] : [...stableLeader, ...quickBootstrap]),
         ...flags(),
-      ]);
+      ];
+      this.nodes = await ProcessCluster.start(options.nodeCount ?? (hasFailover ? 3 : 2), nodeFlags, {
+        env: (id) => (hasFailpoints ? this.failpoints(id).environment : {}),
+      });
       // The console reads the serving node's own state, which has a write once that node has acknowledged it.
-      const options = { endpoints: this.url, token: rootToken, timeoutMs: patienceMs };
-      this.client = new RaftdbClient(options);
-      this.exactClient = new RaftdbClient({ ...options, json: exactJson });
+      const access = { endpoints: this.url, token: rootToken, timeoutMs: patienceMs };
+      this.client = new RaftdbClient(access);
+      this.exactClient = new RaftdbClient({ ...access, json: exactJson });
       const names = `MAP ${insecureHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`;
-      this.browser = await FreshBrowser.start([`--host-resolver-rules=${names}`, '--no-proxy-server']);
+      this.browser = await FreshBrowser.start([
+        `--host-resolver-rules=${names}`,
+        '--no-proxy-server',
+        ...browserFlags(),
+      ]);
     });
     afterEach(async () => {
       const tabs = this.tabs.splice(0);
@@ -73,6 +87,10 @@ export class ConsoleCluster {
   /** The node that serves the console. */
   get url(): string {
     return this.nodes.node('node02').url;
+  }
+
+  failpoints(id: string): Failpoints {
+    return new Failpoints(join(this.folder, id));
   }
 
   /** Opens a new tab, without signing in. */

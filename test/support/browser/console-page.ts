@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import axe from 'axe-core';
-import type { Locator, Page } from 'playwright-core';
+import type { Locator, Page, Route } from 'playwright-core';
 import { patienceMs } from '../eventually.js';
+import { findings, look, screens } from './accessibility.js';
 
 /** A tab with the console, addressed by roles and labels. */
 export class ConsolePage {
@@ -123,15 +122,17 @@ export class ConsolePage {
   async loseResponseOf(url: string): Promise<void> {
     // A delay beyond the client's deadline ends its retries at once.
     const lost = { status: 504, headers: { 'retry-after': '60' }, json: { code: 'OUTCOME_UNKNOWN', detail: '' } };
-    let isLost = false;
-    await this.page.route(url, async (route) => {
-      // A request for the log time has no effect.
-      if (isLost || route.request().headers()['raftdb-expiry'] === '0') {
-        return route.fallback();
-      }
-      isLost = true;
+    await this.interceptWrite(url, async (route) => {
       await route.fetch({ timeout: patienceMs });
       await route.fulfill(lost);
+    });
+  }
+
+  /** Holds the next write to such a URL in the browser until `act` has finished. */
+  async beforeWriteTo(url: string, act: () => Promise<void> | void): Promise<void> {
+    await this.interceptWrite(url, async (route) => {
+      await act();
+      await route.fallback();
     });
   }
 
@@ -147,37 +148,42 @@ export class ConsolePage {
   }
 
   /** Checks that nothing overflows sideways. Saves a screenshot if SCREENSHOTS names a folder. */
-  async look(state: string): Promise<void> {
-    if (process.env.SCREENSHOTS !== undefined) {
-      await this.page.screenshot({ path: join(process.env.SCREENSHOTS, `${state}.png`), caret: 'initial' });
-    }
-    expect([state, await this.page.evaluate('document.documentElement.scrollWidth > innerWidth')]).toEqual([
-      state,
-      false,
-    ]);
+  look(state: string): Promise<void> {
+    return look(this.page, state);
   }
 
-  /** As {@link audit}, and again in dark mode, on a phone and on a desktop. */
+  /** As {@link look} on every screen in both modes, with an {@link audit} of the dark phone and the light laptop. */
   async auditEverywhere(state: string): Promise<void> {
-    await this.audit(state);
-    await this.page.emulateMedia({ colorScheme: 'dark' });
-    await this.page.setViewportSize({ width: 360, height: 740 });
-    await this.audit(`phone-${state}`);
-    await this.page.setViewportSize({ width: 1280, height: 800 });
-    await this.look(`dark-${state}`);
-    await this.page.emulateMedia({ colorScheme: 'light' });
+    const original = this.page.viewportSize();
+    const audited = { dark: screens[0], light: screens[2] };
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await this.page.emulateMedia({ colorScheme });
+      for (const screen of screens) {
+        await this.page.setViewportSize(screen);
+        const name = `${state}-${colorScheme}-${screen.width}`;
+        await (screen === audited[colorScheme] ? this.audit(name) : this.look(name));
+      }
+    }
+    await this.page.setViewportSize(original ?? audited.light);
   }
 
-  /** As {@link look}, and axe must find no serious violation. */
+  /** As {@link look}, and axe must find no serious violation, and no text in the color of its background. */
   async audit(state: string): Promise<void> {
     await this.look(state);
-    if (await this.page.evaluate('typeof axe === "undefined"')) {
-      await this.page.evaluate(axe.source);
-    }
-    const violations = await this.page.evaluate<axe.Result[]>(
-      'axe.run({ resultTypes: ["violations"], preload: false }).then((results) => results.violations)',
-    );
-    const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
-    expect(serious.map(({ id, nodes: [node] }) => [state, id, node?.html, node?.failureSummary])).toEqual([]);
+    const faults = (await findings(this.page)).filter(({ doubt }) => doubt === null || doubt === 'equalRatio');
+    expect([state, faults]).toEqual([state, []]);
+  }
+
+  private async interceptWrite(url: string, handle: (route: Route) => Promise<void>): Promise<void> {
+    let isHandled = false;
+    await this.page.route(url, (route) => {
+      const request = route.request();
+      // A request for the log time has no effect.
+      if (isHandled || request.method() === 'GET' || request.headers()['raftdb-expiry'] === '0') {
+        return route.fallback();
+      }
+      isHandled = true;
+      return handle(route);
+    });
   }
 }

@@ -13,6 +13,7 @@ export type FailpointPlace =
  * - `error`: it fails with a code of SQLite; `when` says whether it was carried out.
  * - `kill`: the process ends there as by kill -9.
  * - `slow`: every such statement takes `ms` longer, until it is disarmed.
+ * - `hang`: it waits until it is disarmed.
  */
 export interface Failpoint {
   readonly place: FailpointPlace;
@@ -22,8 +23,12 @@ export interface Failpoint {
   readonly action:
     | { readonly kind: 'error'; readonly code: string }
     | { readonly kind: 'kill' }
+    | { readonly kind: 'hang' }
     | { readonly kind: 'slow'; readonly ms: number };
 }
+
+/** The node receives entries and responds to heartbeats, but stores nothing. */
+export const hangingLog: Failpoint = { place: 'log.insert', when: 'before', skip: 0, action: { kind: 'hang' } };
 
 /** The failpoints of one node: files that its storage looks for at each statement. */
 export class Failpoints {

@@ -91,6 +91,11 @@ function act(Database, action) {
       // The signal ends the process; nothing of the statement may be seen before it does.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000);
       break;
+    case 'hang':
+      while (fs.existsSync(failpointFile)) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+      }
+      break;
     case 'slow':
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, action.ms);
   }
