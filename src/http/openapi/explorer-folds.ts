@@ -72,8 +72,12 @@ export function foldDetails(): object {
 /** The styles of {@link foldDetails}. */
 export const foldStyles = `
 .swagger-ui .foldable { position: relative }
-.swagger-ui .btn.fold { position: absolute; z-index: 1; top: 12px; left: 130px; border: 0; box-shadow: none; color: #2b6cb0 }
+.swagger-ui .btn.fold { position: absolute; z-index: 1; top: 12px; left: 130px; border: 0; box-shadow: none }
 .swagger-ui .folded .parameters-container > .opblock-description-wrapper,
 .swagger-ui .folded .responses-inner > .responses-table,
 .swagger-ui .folded .responses-inner > div > h4 { display: none }
+@media (width < 700px) {
+  .swagger-ui .btn.fold { top: 46px; left: 0; padding-inline: 20px }
+  .swagger-ui .fold + div > .opblock-section-header { min-height: 80px; padding-bottom: 38px }
+}
 .swagger-ui textarea { min-height: 120px }`;

@@ -6,6 +6,7 @@ import { programVersion } from '../../platform/config/reading/program-version.js
 import { indentJson } from '../responses/pretty-json.js';
 import { foldDetails, foldStyles } from './explorer-folds.js';
 import { pollWatches, resolveOnePath, showBodiesAsSent } from './explorer-plugin.js';
+import { explorerStyles } from './explorer-styles.js';
 import { namedSchemas } from './named-schemas.js';
 
 const description = `1. **Write a key:** open \`POST /key\` below and click **Execute**.
@@ -100,12 +101,8 @@ function widenInteger(parameter: ParameterObject | ReferenceObject): void {
 const consoleLink = String.raw`document.body.prepend(Object.assign(document.createElement('a'), {
   textContent: 'Open the console',
   href: location.origin + location.pathname.replace(/docs(\/|\/index\.html)?$/, 'ui/'),
-  style: 'position: absolute; top: 16px; right: 20px; font: 600 16px sans-serif; color: #2b6cb0',
+  className: 'console-link',
 }));`;
-
-/** The top bar has only Swagger's logo, and there is only one server to choose. All errors have the same schema. */
-const styles = `.swagger-ui :is(.topbar, .schemes-server-container),
-.swagger-ui .response:not([data-code^="2"]) :is(.response-controls, .model-example) { display: none !important }`;
 
 /** Serves the explorer at `/docs` and the document at `/docs/openapi.json`; both work without a leader. */
 export function setUpExplorer(app: INestApplication, { ui }: Settings): void {
@@ -113,7 +110,7 @@ export function setUpExplorer(app: INestApplication, { ui }: Settings): void {
     jsonDocumentUrl: 'docs/openapi.json',
     yamlDocumentUrl: 'docs/openapi.yaml',
     customSiteTitle: 'raftdb',
-    customCss: styles + foldStyles,
+    customCss: explorerStyles + foldStyles,
     customJsStr: `window.indentJson = ${indentJson.toString()};${ui ? consoleLink : ''}`,
     swaggerOptions: {
       plugins: [showBodiesAsSent, resolveOnePath, foldDetails],
