@@ -7,6 +7,7 @@ import type {
   Recovery,
   Warning,
 } from '../../../../src/shared/protocol/cluster.js';
+import { encryptionGroups } from '../../../../src/shared/protocol/encryption.js';
 import { sizeText } from '../../../../src/shared/lib/size-text.js';
 import { levelMin } from '../../../../src/shared/rules/minimum-level.js';
 import { durationMs } from '../../../client/src/duration.js';
@@ -98,7 +99,7 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
         : [
             `revision ${cluster.revision}`,
             ...quotaLines(cluster),
-            ...keyLines(memberStorage),
+            ...keyLines(cluster, memberStorage),
             '',
             await membersTable(cluster.members),
           ];
@@ -147,12 +148,8 @@ function quotaLines({ quota }: Cluster): readonly string[] {
 }
 
 /** One line for each key, with the members that use it. */
-function keyLines(members: readonly MemberProtection[]): readonly string[] {
-  const ids = new Set(members.flatMap(({ encryptionKey }) => encryptionKey ?? []));
-  return [...ids].map((id) => {
-    const users = members.filter(({ encryptionKey }) => encryptionKey === id).map(({ member }) => member);
-    return `encrypted with key ${id} on ${users.sort().join(', ')}`;
-  });
+function keyLines({ members }: Cluster, reports: readonly MemberProtection[]): readonly string[] {
+  return encryptionGroups(members, reports).flatMap(({ state, text }) => (state === 'encrypted' ? text : []));
 }
 
 function bootstrapText({ nodeId, expect, sees }: BootstrapReport): string {
