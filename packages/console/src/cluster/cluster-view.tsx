@@ -7,14 +7,15 @@ import { Facts, Meter } from '../ui/figures.js';
 import { Icon } from '../ui/icon.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Alarms, LostNode } from './alarms.js';
-import { BackupDialog, successorsOf, TransferDialog } from './dialogs.js';
-import { quorumOf } from './health.js';
+import { BackupDialog, TransferDialog } from './dialogs.js';
+import { Encryption } from './encryption.js';
+import { quorumOf, successorsOf } from './health.js';
 import { Members } from './members.js';
 import { Plots } from './plots.js';
 import type { Monitor } from './use-monitor.js';
 
 export function ClusterView({ monitor }: { readonly monitor: Monitor }): VNode {
-  const { health, timeline, status } = monitor;
+  const { health, timeline, status, survey } = monitor;
   const { data: cluster, isCurrent, error } = monitor.cluster;
   return (
     <>
@@ -28,10 +29,11 @@ export function ClusterView({ monitor }: { readonly monitor: Monitor }): VNode {
       </section>
       {cluster && (
         <>
-          {error ? <LostNode cluster={cluster} /> : <Alarms cluster={cluster} warnings={monitor.warnings} />}
+          {error ? <LostNode cluster={cluster} /> : <Alarms cluster={cluster} warnings={survey.data?.warnings ?? []} />}
           <div class={isCurrent ? 'stack' : 'stack outdated'}>
             <Tiles cluster={cluster} isCurrent={isCurrent} keys={timeline.data?.last.keys} />
             <Members cluster={cluster} isCurrent={isCurrent} />
+            <Encryption cluster={cluster} survey={survey} />
             {isCurrent && (
               <ErrorNotice error={timeline.error ?? status.error}>Plots and events may be out of date.</ErrorNotice>
             )}
@@ -50,11 +52,12 @@ interface ClusterProps {
 }
 
 function Actions({ cluster, isCurrent }: ClusterProps): VNode {
+  const successors = isCurrent ? successorsOf(cluster) : [];
   return (
     <div class="row">
       <DialogButton
-        disabled={!isCurrent || successorsOf(cluster).length === 0}
-        dialog={(close) => <TransferDialog cluster={cluster} onClose={close} />}
+        disabled={successors.length === 0}
+        dialog={(close) => <TransferDialog successors={successors} onClose={close} />}
       >
         <Icon name="transfer" />
         Transfer leadership

@@ -10,29 +10,41 @@ import type { Closable } from '../ui/dialog.js';
 import { Checkbox, Select } from '../ui/fields.js';
 import { Notice } from '../ui/notice.js';
 
-type ClusterDialogProps = Closable & { readonly cluster: Cluster };
-
-export function successorsOf({ members }: Cluster): string[] {
-  return members.filter(({ role, healthy }) => role === 'follower' && healthy).map(({ id }) => id);
-}
-
-export function TransferDialog({ cluster, onClose }: ClusterDialogProps): VNode {
+/** The choices follow the cluster, but only the user replaces a chosen member that is gone. */
+export function TransferDialog({ successors, onClose }: Closable & { readonly successors: readonly string[] }): VNode {
   const { client } = useSession();
-  const [successors] = useState(successorsOf(cluster));
   const [id, setId] = useState(successors[0] ?? '');
+  const [isRunning, setRunning] = useState(false);
   const run = async (): Promise<void> => {
-    await client.request('POST', '/cluster/leader', { body: { id } });
+    setRunning(true);
+    await client.request('POST', '/cluster/leader', { body: { id } }).finally(() => {
+      setRunning(false);
+    });
     onClose();
   };
+  // The transfer itself takes the member from the successors.
+  const offered = isRunning ? [id] : successors;
+  const isGone = !offered.includes(id);
+  const options = offered.map((each) => [each, each] as const);
   return (
-    <Dialog title="Transfer leadership" submit={{ label: 'Transfer', run }} onClose={onClose}>
+    <Dialog title="Transfer leadership" submit={{ label: 'Transfer', isDisabled: isGone, run }} onClose={onClose}>
       <p>Writes wait during the transfer, and none is lost.</p>
-      <Select label="New leader" value={id} options={successors.map((each) => [each, each])} onValue={setId} />
+      <Select
+        label="New leader"
+        value={id}
+        options={isGone ? [[id, 'Choose a member'], ...options] : options}
+        onValue={setId}
+      />
+      {isGone && (
+        <Notice tone="warning" title={`${id} cannot take over`}>
+          It has stopped responding, its state is unknown, or it leads already.
+        </Notice>
+      )}
     </Dialog>
   );
 }
 
-export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
+export function BackupDialog({ cluster, onClose }: Closable & { readonly cluster: Cluster }): VNode {
   const { client } = useSession();
   const [receivedBytes, setReceivedBytes] = useState(0);
   const [isEncrypted, setIsEncrypted] = useState(false);

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { RaftdbError } from 'raftdb-client';
-import type { Cluster, MemberState } from 'raftdb-client';
+import type { Cluster, ErrorCode, MemberState } from 'raftdb-client';
 import { healthOf } from './health.js';
 
 function members(...states: Partial<MemberState>[]): MemberState[] {
@@ -53,15 +53,42 @@ it('never calls an old response or a full disk healthy', () => {
   const error = new RaftdbError('', { code: 'UNREACHABLE', status: null });
   expect(healthOf({ data, isCurrent: false }).title).toBe('Checking');
   expect(healthOf({ data, isCurrent: false, error }).title).toBe('No connection');
-  expect(healthOf({ data, isCurrent: true }, { node, storage: { ...storage, isFull: true } }).title).toBe('Disk full');
+  expect(healthOf({ data, isCurrent: true }, { status: { node, storage: { ...storage, isFull: true } } }).title).toBe(
+    'Disk full',
+  );
 });
 
 it('does not call a cluster with a warning healthy', () => {
-  expect(healthOf({ data, isCurrent: true }, null, 1).title).toBe('Needs attention');
+  expect(healthOf({ data, isCurrent: true }, { warningCount: 1 }).title).toBe('Needs attention');
 });
 
 it('names a storage outage for as long as the node knows no members', () => {
   const status = { node: { ...node, failure: 'ECONNREFUSED' }, storage };
-  expect(healthOf({ data: { ...data, members: [] }, isCurrent: true }, status).detail).toMatch(/storage: ECONNREFUSED/);
-  expect(healthOf({ data, isCurrent: true }, status).title).toBe('Healthy');
+  expect(healthOf({ data: { ...data, members: [] }, isCurrent: true }, { status }).detail).toMatch(
+    /storage: ECONNREFUSED/,
+  );
+  expect(healthOf({ data, isCurrent: true }, { status }).title).toBe('Healthy');
+});
+
+it('says that nothing can be saved while the probe fails, unless it knows more', () => {
+  const failure = (code: ErrorCode): Error => new RaftdbError('', { code, status: null });
+  const signs = { probeError: failure('NO_LEADER') };
+  const titles = [
+    { data: null, isCurrent: true },
+    { data: null, isCurrent: false, error: failure('NOT_READY') },
+    { data, isCurrent: true },
+    { data: null, isCurrent: false, error: failure('UNREACHABLE') },
+    { data: { ...data, leaderId: null }, isCurrent: true },
+  ].map((poll) => healthOf(poll, signs).title);
+  expect(titles).toEqual(['Cannot save', 'Cannot save', 'Cannot save', 'No connection', 'No leader']);
+  const status = { node, storage: { ...storage, isFull: true } };
+  expect(healthOf({ data, isCurrent: true }, { ...signs, status })).toMatchObject({
+    title: 'Disk full',
+    isOutdated: true,
+  });
+});
+
+it('concludes nothing from a proxy that does not pass the probe', () => {
+  const probeError = new RaftdbError('', { code: 'UNEXPECTED_ANSWER', status: 404 });
+  expect(healthOf({ data, isCurrent: true }, { probeError }).title).toBe('Healthy');
 });

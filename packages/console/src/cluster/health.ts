@@ -15,6 +15,25 @@ export interface Health {
 
 type NodeState = Pick<NodeStatus, 'node' | 'storage'>;
 
+/** What the other polls have found. */
+interface Signs {
+  readonly status?: NodeState | null | undefined;
+  readonly warningCount?: number | undefined;
+  /** Why the latest `GET /probe` failed. */
+  readonly probeError?: Error | undefined;
+}
+
+/** A node that is silent for so long no longer counts as working. */
+export const silenceMsMax = 2500;
+
+/** Every save begins with a consistent read, like the probe. */
+const cannotSave: Health = {
+  tone: 'critical',
+  title: 'Cannot save',
+  detail: 'The cluster has no quorum, or this node is cut off from it or lags behind.',
+  isOutdated: true,
+};
+
 /** The threshold of the chart's alert `RaftdbMemberLags`. */
 const lagEntriesMax = 10_000;
 
@@ -23,37 +42,46 @@ const lagEntriesMax = 10_000;
  *
  * @param poll - Its data are null if the token may see no more than the readiness of the node.
  */
-export function healthOf(
-  { data, error, isCurrent }: PollState<Cluster | null>,
-  status: NodeState | null = null,
-  warningCount = 0,
-): Health {
+export function healthOf({ data, error, isCurrent }: PollState<Cluster | null>, signs: Signs = {}): Health {
+  const stall = hasCode(signs.probeError, 'NO_LEADER', 'TIMEOUT', 'UNREACHABLE') ? cannotSave : null;
   if (error !== undefined) {
-    const { title, detail } = describeError(error);
-    const isLost = hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER');
-    const verdict = hasCode(error, 'NOT_READY') ? 'Node not ready' : 'Health unknown';
-    return {
-      tone: 'critical',
-      title: isLost ? 'No connection' : verdict,
-      detail: `${title}. ${detail}`,
-      isOutdated: true,
-    };
+    return stall !== null && hasCode(error, 'NOT_READY') ? stall : failure(error);
   }
   if (!isCurrent || data === undefined) {
     return { tone: 'neutral', title: 'Checking', detail: 'Waiting for the node.' };
   }
   if (data === null) {
-    return { tone: 'neutral', title: 'Connected', detail: 'The node is ready.' };
+    return stall ?? { tone: 'neutral', title: 'Connected', detail: 'The node is ready.' };
   }
-  return verdictOf(data, status, warningCount);
+  return verdictOf(data, signs, stall);
 }
 
-function verdictOf(cluster: Cluster, status: NodeState | null, warningCount: number): Health {
-  return (
-    outage(cluster, status) ??
-    damage(cluster, status) ??
-    weakness(cluster, warningCount) ?? { tone: 'good', title: 'Healthy', detail: outlook(cluster) }
-  );
+function failure(error: Error): Health {
+  const { title, detail } = describeError(error);
+  const isLost = hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER');
+  const verdict = hasCode(error, 'NOT_READY') ? 'Node not ready' : 'Health unknown';
+  return {
+    tone: 'critical',
+    title: isLost ? 'No connection' : verdict,
+    detail: `${title}. ${detail}`,
+    isOutdated: true,
+  };
+}
+
+function verdictOf(cluster: Cluster, { status = null, warningCount = 0 }: Signs, stall: Health | null): Health {
+  const fault = outage(cluster, status) ?? damage(cluster, status) ?? stall ?? weakness(cluster, warningCount);
+  // A graver fault gives the title, but the data of a stalled node are outdated all the same.
+  return fault === null ? { tone: 'good', title: 'Healthy', detail: outlook(cluster) } : { ...stall, ...fault };
+}
+
+/** The leader calls a dead member healthy for a whole election timeout, but each probe makes a live one respond. */
+export function successorsOf({ members }: Cluster): string[] {
+  return members
+    .filter(
+      ({ role, healthy, lastContactMs }) =>
+        role === 'follower' && healthy && (lastContactMs ?? Infinity) < silenceMsMax,
+    )
+    .map(({ id }) => id);
 }
 
 export function quorumOf({ members }: Cluster): { readonly voters: number; readonly quorum: number } {

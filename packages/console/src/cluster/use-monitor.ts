@@ -3,7 +3,7 @@ import type { Cluster, ClusterWarnings, NodeStatus } from 'raftdb-client';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import type { Poll } from '../session/use-poll.js';
-import { healthOf } from './health.js';
+import { healthOf, silenceMsMax } from './health.js';
 import type { Health } from './health.js';
 import { parseScrape } from './scrape.js';
 import { extend } from './timeline.js';
@@ -15,11 +15,8 @@ export interface Monitor {
   readonly cluster: Poll<Cluster | null>;
   readonly status: Poll<NodeStatus | null>;
   readonly timeline: Poll<Timeline | null>;
-  readonly warnings: ClusterWarnings['warnings'];
+  readonly survey: Poll<ClusterWarnings | null>;
 }
-
-/** A node that is silent for so long is no longer shown as healthy. */
-const silenceMsMax = 2500;
 
 /** Follows the cluster in every view, so that the plots reach back to the opening of the page. */
 export function useMonitor(isInView: boolean): Monitor {
@@ -32,6 +29,9 @@ export function useMonitor(isInView: boolean): Monitor {
     const options = { signal, timeoutMs: silenceMsMax };
     return isAdmin ? client.request<Cluster>('GET', '/cluster', options) : client.ready(options).then(() => null);
   };
+  // Neither readiness nor the leader's report notices a lost quorum or a stuck follower as soon as a consistent read does.
+  const loadProbe = (signal: AbortSignal): Promise<unknown> =>
+    client.request('GET', '/probe', { signal, timeoutMs: silenceMsMax });
   const loadTimeline = async (signal: AbortSignal): Promise<Timeline> => {
     const scrape = parseScrape(await client.metrics({ signal }));
     const extended = extend(timelines.get(scrape.node), scrape, Date.now());
@@ -44,9 +44,10 @@ export function useMonitor(isInView: boolean): Monitor {
   const nothing = (): Promise<null> => Promise.resolve(null);
 
   const cluster = usePoll(loadCluster, [isAdmin], 1000);
+  const probe = usePoll(loadProbe, [], 1000);
   const timeline = usePoll<Timeline | null>(isAdmin ? loadTimeline : nothing, [isAdmin], isInView ? 2000 : 10_000);
   const status = usePoll<NodeStatus | null>(isAdmin ? loadStatus : nothing, [isAdmin], isInView ? 4000 : 10_000);
-  const warnings =
-    usePoll<ClusterWarnings | null>(isAdmin ? loadWarnings : nothing, [isAdmin], 10_000).data?.warnings ?? [];
-  return { health: healthOf(cluster, status.data, warnings.length), cluster, status, timeline, warnings };
+  const survey = usePoll<ClusterWarnings | null>(isAdmin ? loadWarnings : nothing, [isAdmin], 10_000);
+  const signs = { status: status.data, warningCount: survey.data?.warnings.length, probeError: probe.error };
+  return { health: healthOf(cluster, signs), cluster, status, timeline, survey };
 }
