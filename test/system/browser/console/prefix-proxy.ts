@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 
 /** Serves a node under a path prefix, and nothing beside it, while `work` runs. */
 export async function withPrefixProxy(
-  { nodeUrl, prefix }: { readonly nodeUrl: string; readonly prefix: string },
+  { nodeUrl, prefix, port = 0 }: { readonly nodeUrl: string; readonly prefix: string; readonly port?: number },
   work: (port: number) => Promise<void>,
 ): Promise<void> {
   const server = createServer((incoming, outgoing) => {
@@ -23,7 +23,7 @@ export async function withPrefixProxy(
     );
     incoming.pipe(forwarded).on('error', () => outgoing.destroy());
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(port, '127.0.0.1'), 'listening');
   try {
     await work((server.address() as AddressInfo).port);
   } finally {

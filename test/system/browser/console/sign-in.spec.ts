@@ -6,11 +6,15 @@ import Provider from 'oidc-provider';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, rootToken } from '../../../support/browser/console-cluster.js';
 import type { ConsolePage } from '../../../support/browser/console-page.js';
+import { freePorts } from '../../../support/ports.js';
+import { withPrefixProxy } from './prefix-proxy.js';
 
 describeWithBrowser('signing in to the console at an OpenID Connect provider', () => {
   const server = createServer((_request, response) => response.writeHead(503).end());
   const issuerUrl = (): string => `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const grants: unknown[] = [];
+  let proxyPort: number;
+  const proxyUrl = (): string => `http://127.0.0.1:${proxyPort}/tools/raftdb`;
 
   beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
 
@@ -22,9 +26,10 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     // The provider comments on each of its defaults for development.
     jest.spyOn(console, 'warn').mockReturnValue();
     jest.spyOn(console, 'info').mockReturnValue();
+    [proxyPort = 0] = await freePorts(1);
     const client = {
       client_id: 'console',
-      redirect_uris: [`${cluster.url}/ui/`],
+      redirect_uris: [`${cluster.url}/ui/`, `${proxyUrl()}/ui/`],
       grant_types: ['authorization_code', 'refresh_token'],
     };
     const provider = new Provider(issuerUrl(), {
@@ -51,8 +56,8 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     server.close().closeAllConnections();
   });
 
-  async function goToProvider(): Promise<ConsolePage> {
-    const tab = await cluster.visit(`${cluster.url}/ui/#/keys?key=app/size`);
+  async function goToProvider(base = cluster.url): Promise<ConsolePage> {
+    const tab = await cluster.visit(`${base}/ui/#/keys?key=app/size`);
     await tab.page.context().clearCookies();
     await tab.button('Sign in with sso').waitFor();
     await tab.look('sign-in-provider');
@@ -61,8 +66,8 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     return tab;
   }
 
-  async function signInAs(login: string): Promise<ConsolePage> {
-    const tab = await goToProvider();
+  async function signInAs(login: string, base?: string): Promise<ConsolePage> {
+    const tab = await goToProvider(base);
     await tab.page.locator('[name=login]').fill(login);
     await tab.page.locator('[name=password]').fill('any');
     await tab.button('Sign-in').click();
@@ -109,6 +114,18 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     await tab.sees('Saved as revision');
     await cluster.client.request('DELETE', `/token/${id}`);
     await tab.sees('Your session has ended');
+  });
+
+  it('returns to the same view through a proxy with a path prefix, and never leaves that prefix', async () => {
+    await withPrefixProxy({ nodeUrl: cluster.url, prefix: '/tools/raftdb', port: proxyPort }, async () => {
+      const tab = await signInAs('editor', proxyUrl());
+      await tab.save('4');
+      await tab.sees('Saved as revision');
+      expect(tab.page.url()).toBe(`${proxyUrl()}/ui/#/keys?key=app/size`);
+      expect(await cluster.client.get('app/size')).toBe(4);
+      const local = tab.requests.filter((url) => url.startsWith('http://127.0.0.1') && !url.startsWith(issuerUrl()));
+      expect(local.filter((url) => !url.startsWith(proxyUrl()))).toEqual([]);
+    });
   });
 
   it('tells an unbound user why, and still takes a pasted token', async () => {

@@ -44,12 +44,12 @@ export class TcpProxy {
     });
   }
 
-  /** Listens on a free port of 127.0.0.1. */
-  static async listen(findRoute: FindRoute, random: Random): Promise<TcpProxy> {
+  /** Listens on 127.0.0.1, by default on a free port. */
+  static async listen(findRoute: FindRoute, random: Random, port = 0): Promise<TcpProxy> {
     const server = createServer({ allowHalfOpen: true, noDelay: true });
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
-      server.listen(0, '127.0.0.1', resolve);
+      server.listen(port, '127.0.0.1', resolve);
     });
     return new TcpProxy(server, findRoute, random);
   }
