@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, rootToken } from '../../../support/browser/console-cluster.js';
 import type { ConsolePage } from '../../../support/browser/console-page.js';
-import { until } from '../../../support/eventually.js';
+import { patienceMs, until } from '../../../support/eventually.js';
 import { PeerLink } from './peer-link.js';
 
 describeWithBrowser('the web console of a follower that lags', () => {
@@ -80,6 +80,30 @@ describeWithBrowser('the web console of a follower that lags', () => {
     await tab.save();
     await until(async () => JSON.stringify(await atLeader('late')) === '{"late":2}');
     await twoPolls(tab, 'late');
+    replication.release();
+    await tab.sees('Saved as revision');
+    expect(await shown()).toEqual(['2']);
+  });
+
+  it('never shows the former value after a save if a load balancer sends only the polls here', async () => {
+    await cluster.client.put('balanced', 1);
+    const tab = await cluster.open('keys?key=balanced');
+    await tab.stopClock();
+    await tab.value.fill('2');
+    const shown = await recordValues(tab);
+    await tab.page.route(
+      (url) => url.pathname === '/key/balanced' && url.searchParams.get('level') !== 'stale',
+      async (route) => {
+        const url = route.request().url().replace(cluster.url, cluster.nodes.node('node01').url);
+        const headers = { ...route.request().headers(), origin: new URL(url).origin };
+        await route.fulfill({ response: await route.fetch({ url, headers, timeout: patienceMs }) });
+      },
+    );
+    replication.hold();
+    await tab.save();
+    await until(async () => JSON.stringify(await atLeader('balanced')) === '{"balanced":2}');
+    await tab.page.waitForRequest('**/cluster');
+    await tab.page.waitForRequest('**/cluster');
     replication.release();
     await tab.sees('Saved as revision');
     expect(await shown()).toEqual(['2']);
