@@ -17,13 +17,15 @@ export function DeleteKeyDialog({ name, stored, onWritten, onClose }: KeyProps &
   /** Null until there was a conflict. */
   const [insists, setInsists] = useState<boolean | null>(null);
   const run = async (): Promise<void> => {
-    await client.delete(name, insists === true ? {} : { ifRevision: revision }).catch((error: unknown) => {
-      setInsists(hasCode(error, 'CONDITION_FAILED') ? false : insists);
-      throw error;
-    });
+    const deleted = await client
+      .delete(name, insists === true ? {} : { ifRevision: revision })
+      .catch((error: unknown) => {
+        setInsists(hasCode(error, 'CONDITION_FAILED') ? false : insists);
+        throw error;
+      });
     drafts.delete(name);
     onClose();
-    await onWritten();
+    await onWritten(deleted.revision);
   };
   return (
     <Dialog title="Delete key" submit={{ label: 'Delete', isDestructive: true, run }} onClose={onClose}>

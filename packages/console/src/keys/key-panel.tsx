@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
 import { formatBytes, formatCount, formatDuration } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
 import { fileOf, typeOf } from '../lib/value.js';
@@ -31,21 +31,27 @@ interface PanelData {
 export function KeyPanel({ name, showsHistory }: { readonly name: string; readonly showsHistory: boolean }): VNode {
   const { client, permissions } = useSession();
   const [intervalMs, setIntervalMs] = useState(1000);
+  // Behind a load balancer, a poll can reach a node that lacks the user's own write.
+  const written = useRef(0);
   const load = async (signal: AbortSignal, previous: PanelData | undefined): Promise<PanelData> => {
     const known = permissions.canList(name) ? previous?.stored : null;
-    const stored = await followKey(client, name, { known, signal });
-    const visibilityOf = await readVisibility(client, signal);
+    const stored = await followKey(client, name, { known, minRevision: written.current, signal });
+    const visibilityOf = await readVisibility(client, [stored], signal);
     // A large value that is sent again at each poll is costly, also to lay out.
     const isResent = previous !== undefined && known?.modRevision !== stored?.modRevision;
     setIntervalMs(isResent && (stored?.value.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
     return { stored, visibility: visibilityOf(name) };
   };
   const poll = usePoll(load, [], intervalMs);
+  const onWritten = (revision = 0): Promise<void> => {
+    written.current = Math.max(written.current, revision);
+    return poll.refresh();
+  };
   const tabs = { Value: hrefOf('keys', { key: name }), History: hrefOf('keys', { key: name, tab: 'history' }) };
   return (
     <Loaded poll={poll}>
       {({ stored, visibility }) => {
-        const key = { name, stored, onWritten: poll.refresh };
+        const key = { name, stored, onWritten };
         return (
           <RevealScope visibility={visibility}>
             {stored ? (

@@ -60,7 +60,7 @@ export function ReplaceDialog({ title, label, replacement, revision, children, .
       throw new Error(`The key has changed in the meantime. ${advice}`);
     }
     onClose();
-    await onWritten();
+    await onWritten(result.revision);
   };
   return (
     <Dialog title={title} isWide submit={{ label, isDisabled: replacement === null, run }} onClose={onClose}>

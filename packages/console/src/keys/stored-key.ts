@@ -18,8 +18,8 @@ export interface KeyProps {
   readonly name: string;
   /** Null: the key does not exist. */
   readonly stored: StoredKey | null;
-  /** Resolves when `stored` has been read again. */
-  readonly onWritten: () => Promise<void>;
+  /** Resolves when `stored` has been read again. With the revision of a write, it is never older than that. */
+  readonly onWritten: (revision?: number) => Promise<void>;
 }
 
 /** Writing the key of a lock's holder would end the lock. */
@@ -47,9 +47,9 @@ export type SaveResult =
 export async function followKey(
   client: RaftdbClient,
   name: string,
-  { known, signal }: { readonly known: StoredKey | null | undefined; readonly signal: AbortSignal },
+  { known, ...given }: Pick<ReadOptions, 'minRevision' | 'signal'> & { readonly known: StoredKey | null | undefined },
 ): Promise<StoredKey | null> {
-  const options = { level: 'stale', signal } as const;
+  const options = { ...given, level: 'stale' } as const;
   if (known) {
     const [first] = (await client.page(name, { ...options, pageSize: 1, keysOnly: true })).items;
     if (first?.key === name && first.modRevision === known.modRevision) {

@@ -80,7 +80,7 @@ async function readValues(
       }
     }
   }
-  return { found, visibilityOf: await readVisibility(client, signal) };
+  return { found, visibilityOf: await readVisibility(client, [...found.values()], signal) };
 }
 
 function valueCell(stored: StoredKey | null | undefined, visibility: Visibility): VNode {

@@ -108,4 +108,25 @@ describeWithBrowser('the web console of a follower that lags', () => {
     await tab.sees('Saved as revision');
     expect(await shown()).toEqual(['2']);
   });
+
+  it('does not judge a secret by its older schemas if a load balancer sends only that question here', async () => {
+    replication.hold();
+    const headers = { authorization: `Bearer ${rootToken}` };
+    await cluster.nodes
+      .node('node01')
+      .json('/schema?key=fresh', { method: 'PUT', body: '{"writeOnly":true}', headers });
+    await atLeader('fresh', { method: 'PUT', body: '"hunter2"' });
+    const tab = await cluster.visit(`${cluster.nodes.node('node01').url}/ui/#/keys?key=fresh`);
+    await tab.page.route('**/schema/concealed*', async (route) => {
+      const url = route.request().url().replace(cluster.nodes.node('node01').url, cluster.url);
+      // The page may be closed before the node has caught up.
+      await route
+        .fetch({ url, timeout: patienceMs })
+        .then((response) => route.fulfill({ response }))
+        .catch(() => undefined);
+    });
+    await tab.signIn(rootToken);
+    await tab.sees('The schemas could not be read');
+    expect(await tab.value.count()).toBe(0);
+  });
 });

@@ -34,7 +34,7 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
     closeDialog();
     action.run(async () => {
       const outcome = await saveKey(client, name, write);
-      await onWritten();
+      await onWritten(outcome.kind === 'saved' ? outcome.revision : undefined);
       if (outcome.kind === 'saved') {
         draft.discard();
       }

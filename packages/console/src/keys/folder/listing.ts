@@ -38,7 +38,7 @@ export class Listing {
     }
     this.known = new Map(entries.map((entry) => [entry.name, entry]));
     entries.sort((one, other) => compareNames(one.name, other.name));
-    const visibilityOf = await readVisibility(this.connection.client, signal);
+    const visibilityOf = await readVisibility(this.connection.client, entries, signal);
     const isConcealed = ({ kind, name }: ListedEntry): boolean => kind === 'key' && visibilityOf(name) !== 'visible';
     return { entries: entries.map((entry) => ({ ...entry, isConcealed: isConcealed(entry) })), next };
   }

@@ -28,14 +28,15 @@ export function History({ name, stored, onWritten }: KeyProps): VNode {
     }
     const page = await readVersions(client, name, { before: pages.cursor, signal });
     // The panel must decide whether to conceal a newer value before it is shown here.
-    if ((page.versions[0]?.revision ?? 0) > (stored?.modRevision ?? 0)) {
-      await onWritten();
+    const newest = page.versions[0]?.revision ?? 0;
+    if (newest > (stored?.modRevision ?? 0)) {
+      await onWritten(newest);
     }
     return page;
   };
   const poll = usePoll(load, [pages.cursor, reloads], 1000, { isCostly: true });
-  const showLatest = async (): Promise<void> => {
-    await onWritten();
+  const showLatest = async (revision?: number): Promise<void> => {
+    await onWritten(revision);
     pages.setTrail([]);
     setReloads((count) => count + 1);
   };
