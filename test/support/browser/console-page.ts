@@ -152,14 +152,15 @@ export class ConsolePage {
     return look(this.page, state);
   }
 
-  /** As {@link look} on every screen in both modes, with an {@link audit} of the dark phone and the light laptop. */
-  async auditEverywhere(state: string): Promise<void> {
+  /** As {@link look} on every screen in both modes, with an {@link audit} of the dark phone and the light laptop. `check` runs on each. */
+  async auditEverywhere(state: string, check?: () => Promise<void>): Promise<void> {
     const original = this.page.viewportSize();
     const audited = { dark: screens[0], light: screens[2] };
     for (const colorScheme of ['dark', 'light'] as const) {
       await this.page.emulateMedia({ colorScheme });
       for (const screen of screens) {
         await this.page.setViewportSize(screen);
+        await check?.();
         const name = `${state}-${colorScheme}-${screen.width}`;
         await (screen === audited[colorScheme] ? this.audit(name) : this.look(name));
       }

@@ -33,7 +33,7 @@ export function DeleteKeyDialog({ name, stored, onWritten, onClose }: KeyProps &
         This deletes <UserText text={name} />
         {insists !== true && `, unless it has changed since revision ${formatCount(revision)}`}.
       </p>
-      <p>Its values stay in the history, where they can still be read and restored, until an admin erases them.</p>
+      <p>Its values stay in the history, where they can still be read and restored. An admin can erase them.</p>
       {stored?.lock !== undefined && (
         <Notice tone="warning" title="This breaks the lock">
           Another client can acquire <UserText text={stored.lock} /> at once, while its holder may still be working.

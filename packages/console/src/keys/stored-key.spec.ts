@@ -49,3 +49,12 @@ it('does not overwrite what may be the key of a lock holder', async () => {
   await expect(saveKey(client, 'jobs/ab', { base, value: '2' })).rejects.toThrow('holds a lock');
   expect(put).not.toHaveBeenCalled();
 });
+
+it('insists only on a key that exists, so that an expired counter does not come back as a permanent one', async () => {
+  const put = jest.fn<RaftdbClient['put']>(() => Promise.resolve({ revision: 10 }));
+  const write = { base, value: '2', insists: true };
+  const gone = await saveKey({ getItem: () => Promise.resolve(undefined), locks, put, putRaw }, 'k', write);
+  expect(gone).toEqual({ kind: 'conflict', current: null });
+  await saveKey({ getItem: reading({ modRevision: 9 }), locks, put, putRaw }, 'k', write);
+  expect(put.mock.calls.map(([, , options]) => options)).toEqual([{ ifRevision: '*', keepTtl: true }]);
+});

@@ -4,7 +4,7 @@ import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster, numbered } from '../../../support/browser/console-cluster.js';
 import type { ConsolePage } from '../../../support/browser/console-page.js';
 import { until } from '../../../support/eventually.js';
-import { expectWhole, lookAtWidths } from './widths.js';
+import { expectWhole } from './whole-text.js';
 
 const seldom = { cron: '0 2 29 2 *', timeZone: 'Europe/Berlin', value: 'shop-7d9c6b5f4-x2k8p', ttl: '1h' };
 const ago = (hours: number): string => new Date(Date.now() - hours * 3_600_000).toISOString();
@@ -102,7 +102,7 @@ describeWithBrowser('the jobs of the web console', () => {
     await cluster.client.request('DELETE', `/lease/${lease}`);
     await tab.row('crash/report').getByText('lost', { exact: true }).waitFor();
     await tab.sees('Its replica crashed or lost the lock');
-    await lookAtWidths(tab, 'lost-run');
+    await tab.auditEverywhere('lost-run');
   });
 
   it('shows a pending retry, and adds a run behind it only if the user says so', async () => {
@@ -120,7 +120,7 @@ describeWithBrowser('the jobs of the web console', () => {
       0,
       true,
     ]);
-    await lookAtWidths(tab, 'run-retrying');
+    await tab.auditEverywhere('run-retrying');
     await tab.dialog.getByRole('checkbox').press('Space');
     await tab.button('Queue another run').press('Enter');
     await tab.row('retry/report').getByText('run requested').waitFor();
@@ -154,7 +154,7 @@ describeWithBrowser('the jobs of the web console', () => {
     await tab.sees('The outcome is unknown');
     await until(() => runs === 1);
     await tab.dialog.getByText('succeeded').waitFor();
-    await lookAtWidths(tab, 'run-unknown');
+    await tab.auditEverywhere('run-unknown');
     const lastTriggerChange = async (): Promise<unknown> =>
       (await cluster.client.history('once/mail/trigger').next()).value;
     const taken = await lastTriggerChange();
@@ -179,7 +179,7 @@ describeWithBrowser('the jobs of the web console', () => {
     const run = { dueAt: ago(1), status: 'succeeded', host: pod('m9q7w') };
     await cluster.client.put('wide/monthly_invoices/job', { nextDueAt: ago(-1), run });
     const tab = await openAt('wide/');
-    await lookAtWidths(tab, 'job-hosts', () => expectWhole(tab, ['wide/monthly_invoices', 'x2k4p', 'm9q7w']));
+    await tab.auditEverywhere('job-hosts', () => expectWhole(tab, ['wide/monthly_invoices', 'x2k4p', 'm9q7w']));
   });
 
   it('pages through the jobs among many other keys, and does not list those again at each poll', async () => {

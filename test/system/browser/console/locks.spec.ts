@@ -4,7 +4,7 @@ import { describeWithBrowser } from '../../../support/browser/browser.js';
 import { ConsoleCluster } from '../../../support/browser/console-cluster.js';
 import type { ConsolePage } from '../../../support/browser/console-page.js';
 import { until } from '../../../support/eventually.js';
-import { expectWhole, lookAtWidths } from './widths.js';
+import { expectWhole } from './whole-text.js';
 
 const pod = (suffix: string): string => `reports-7d9f8b6c5d-${suffix}`;
 
@@ -97,7 +97,7 @@ describeWithBrowser('the locks and leases of the web console', () => {
     await holderIs(tab, pod('x2k4p'));
     const waiters = tab.dialog.getByRole('listitem');
     expect(await waiters.allTextContents()).toEqual([`"${pod('zzzzz')}" token root`, `"${pod('aaaaa')}" token root`]);
-    await lookAtWidths(tab, 'waiters');
+    await tab.auditEverywhere('waiters');
     await release(lock);
     await holderIs(tab, pod('zzzzz'));
     expect(await waiters.count()).toBe(1);
@@ -114,11 +114,11 @@ describeWithBrowser('the locks and leases of the web console', () => {
     const tab = await cluster.open('locks');
     await tab.button(`Take away ${name}`).press('Enter');
     await says(tab, `The first waiter, "${pod('m9q7w')}", gets the lock`);
-    await lookAtWidths(tab, 'take-away');
+    await tab.auditEverywhere('take-away');
     await tab.button('Take away').press('Enter');
     await says(tab, 'The lock was taken away');
     await holderIs(tab, pod('m9q7w'));
-    await lookAtWidths(tab, 'taken-away');
+    await tab.auditEverywhere('taken-away');
     expect(await cluster.client.get('instances/stuck')).toBe(1);
 
     await tab.button('Close').click();
@@ -204,8 +204,8 @@ describeWithBrowser('the locks and leases of the web console', () => {
     await acquire('locks/long', `${'a-long-name-'.repeat(30)}m9q7w`);
     await cluster.client.put(`instances/${'eu-central/'.repeat(12)}${pod('b5n8t')}`, 1, { lease });
     const tab = await cluster.open('locks');
-    await lookAtWidths(tab, 'locks', () => expectWhole(tab, ['locks/monthly_invoices', 'x2k4p', 'm9q7w']));
+    await tab.auditEverywhere('locks', () => expectWhole(tab, ['locks/monthly_invoices', 'x2k4p', 'm9q7w']));
     await tab.follow('Leases');
-    await lookAtWidths(tab, 'leases', () => expectWhole(tab, [lease, 'b5n8t']));
+    await tab.auditEverywhere('leases', () => expectWhole(tab, [lease, 'b5n8t']));
   });
 });

@@ -129,7 +129,7 @@ describeWithBrowser('texts in the web console', () => {
     await cluster.client.put('percent', '10');
     const tab = await cluster.open('keys?key=percent');
     await tab.mode.selectOption('text');
-    expect([await tab.code(), await tab.button('Save').isDisabled()]).toEqual(['10', true]);
+    expect([await tab.value.inputValue(), await tab.button('Save').isDisabled()]).toEqual(['10', true]);
     await tab.mode.selectOption('json');
     await tab.sees('Saving changes the type from string to JSON');
     await tab.save();
@@ -184,7 +184,7 @@ describeWithBrowser('texts in the web console', () => {
     await tab.button('Save').waitFor();
     await tab.value.blur();
     await tab.page.getByText('changed in the meantime').waitFor({ state: 'detached' });
-    expect([await tab.code(), await tab.button('Save').isDisabled()]).toEqual([text, true]);
+    expect([await tab.value.inputValue(), await tab.button('Save').isDisabled()]).toEqual([text, true]);
   });
 
   it('does not bring a discarded edit back by undo', async () => {

@@ -30,7 +30,8 @@ export function DeleteFolderDialog({
         {(count) => (
           <p>
             This deletes <strong>{plural(count, 'key')}</strong> in <UserText text={prefix} /> and its subfolders, in
-            one atomic step. Locks in the folder are broken. The values stay in the history until an admin erases them.
+            one atomic step. Locks in the folder are broken. The values stay in the history, from which an admin can
+            erase them.
           </p>
         )}
       </Loaded>

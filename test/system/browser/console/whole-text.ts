@@ -1,19 +1,6 @@
 import { expect } from '@jest/globals';
 import type { ConsolePage } from '../../../support/browser/console-page.js';
 
-/** Checks a state on a phone, at the narrowest width that has tables, and on a laptop, in both color schemes. */
-export async function lookAtWidths(tab: ConsolePage, state: string, check?: () => Promise<void>): Promise<void> {
-  for (const width of [360, 800, 1366]) {
-    await tab.page.setViewportSize({ width, height: 800 });
-    await check?.();
-    for (const colorScheme of ['dark', 'light'] as const) {
-      await tab.page.emulateMedia({ colorScheme });
-      await tab.look(`${state}-${width}-${colorScheme}`);
-    }
-  }
-  await tab.audit(state);
-}
-
 /** Expects the first occurrence of each text in a table to be on one line, and not clipped. */
 export async function expectWhole(tab: ConsolePage, texts: readonly string[]): Promise<void> {
   for (const text of texts) {
