@@ -289,7 +289,7 @@ export default {
         // The rules that the console shares with raftctl.
         pathNot: [
           '^src/shared/(protocol|rules)/',
-          '^packages/client/src/(deletion-steps|values/(bytes|bigint-json)|jobs/(job-(list|record|status|texts)|run-request)|locking/lock-queue)',
+          '^packages/client/src/(values/(bytes|bigint-json)|jobs/(job-(list|record|status|texts)|run-request)|locking/lock-queue)',
         ],
       },
     },

@@ -1,9 +1,9 @@
 import type { Deletion, DeletionPage } from '../../../../src/shared/protocol/answers.js';
-import { DeletionSteps } from '../../../client/src/deletion-steps.js';
 import type { ReadOptions } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import type { Context } from '../command.js';
 import { printList } from '../output/listing.js';
+import { DeletionSteps } from './deletion-steps.js';
 import { undoCommand } from './undo.js';
 
 type Flags = Pick<ReadOptions, 'level'>;

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { CopyError, copyKeys, copyLimits } from 'raftdb-client';
 import { asFolder, nameAt } from '../../../../src/shared/rules/folders.js';
-import { asError, describeError } from '../lib/errors.js';
+import { nextStepText } from '../lib/errors.js';
 import { formatBytes, formatCount, plural } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
 import { visibleText } from '../lib/visible-text.js';
@@ -114,10 +114,7 @@ function remedy({ error }: Action): VNode {
 
 function adviceFor({ reason, cause }: CopyError): string {
   if (reason === 'partial') {
-    const { title, detail } = describeError(asError(cause));
-    return visibleText(
-      `The next step: ${title.replace(/\.$/, '')}. ${detail} To finish, allow overwriting and repeat.`,
-    );
+    return visibleText(`${nextStepText(cause)} To finish, allow overwriting and repeat.`);
   }
   const advice: Partial<Record<typeof reason, string>> = {
     exists: 'Choose another destination, or allow overwriting.',

@@ -20,8 +20,11 @@ export function DeleteKeyDialog({ name, stored, onWritten, onClose }: KeyProps &
     const deleted = await client
       .delete(name, insists === true ? {} : { ifRevision: revision })
       .catch((error: unknown) => {
-        setInsists(hasCode(error, 'CONDITION_FAILED') ? false : insists);
-        throw error;
+        if (!hasCode(error, 'CONDITION_FAILED') || error.mayHaveHappened) {
+          throw error;
+        }
+        setInsists(false);
+        throw new Error('The key has changed in the meantime, so it was not deleted.');
       });
     drafts.delete(name);
     onClose();

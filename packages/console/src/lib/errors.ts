@@ -67,3 +67,9 @@ export function describeError(error: Error): ErrorText {
       return { title: titles[error.code] ?? 'The request failed', detail: error.message };
   }
 }
+
+/** Why work that takes several steps has stopped after some of them. */
+export function nextStepText(cause: unknown): string {
+  const { title, detail } = describeError(asError(cause));
+  return `The next step: ${title.replace(/\.$/, '')}. ${detail.replace('Nothing was changed. ', '')}`;
+}

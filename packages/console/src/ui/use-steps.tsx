@@ -4,7 +4,9 @@ import { Notice } from './notice.js';
 
 export interface Steps {
   /** The signal is aborted when the user stops the work, or when the component goes. */
-  readonly run: (work: (signal: AbortSignal, report: (progress: string) => void) => Promise<unknown>) => Promise<void>;
+  readonly run: <Result>(
+    work: (signal: AbortSignal, report: (progress: string) => void) => Promise<Result>,
+  ) => Promise<Result>;
   /** The last report with a button that stops the work, for as long as it runs. */
   readonly progress: ComponentChildren;
 }
@@ -19,7 +21,7 @@ export function useSteps(): Steps {
     run: async (work) => {
       running.current = new AbortController();
       try {
-        await work(running.current.signal, setTitle);
+        return await work(running.current.signal, setTitle);
       } finally {
         setTitle(null);
       }

@@ -17,7 +17,7 @@ export const deletedKeys: Source<Deletion> = async (client, range, signal) => {
 
 /** The deletion of a key, or those in a folder. @throws Error if they are too many to restore. */
 export async function readDeletions(
-  client: RaftdbClient,
+  client: Pick<RaftdbClient, 'request'>,
   { kind, name }: Selection,
   signal: AbortSignal,
 ): Promise<readonly Deletion[]> {
@@ -38,7 +38,7 @@ export async function readDeletions(
 }
 
 function readPage(
-  client: RaftdbClient,
+  client: Pick<RaftdbClient, 'request'>,
   { kind, name, after }: Range,
   { level, signal }: Pick<ReadOptions, 'level' | 'signal'>,
 ): Promise<DeletionPage> {

@@ -35,11 +35,19 @@ export function DeletedNotice({ prefix, result, onRestored }: NoticeProps): VNod
     ) : (
       <>
         <RowButton
-          dialog={(close) => <RestoreDialog kind="folder" name={prefix} onRestored={onRestored} onClose={close} />}
+          dialog={(close) => (
+            <RestoreDialog
+              kind="folder"
+              name={prefix}
+              revision={result.revision}
+              onRestored={onRestored}
+              onClose={close}
+            />
+          )}
         >
           Undo
         </RowButton>{' '}
-        restores them, except keys with a lease or TTL. So does this command
+        restores the keys, except those with a lease or TTL. So does this command
         {result.deleted > treeKeysMax && `, for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
         <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
       </>

@@ -66,7 +66,7 @@ function Changes({ page: { versions, older }, ...key }: KeyProps & { readonly pa
   if (versions.length === 0) {
     return (
       <Empty icon="leases" title="No changes are retained">
-        The key was never written, or its history has been compacted.
+        The key was never written, or its history has been compacted or erased.
       </Empty>
     );
   }

@@ -1,5 +1,5 @@
-import type { Deletion } from '../../../src/shared/protocol/answers.js';
-import { transactionOperationsMax } from '../../../src/shared/rules/limits.js';
+import type { Deletion } from '../../../../src/shared/protocol/answers.js';
+import { transactionOperationsMax } from '../../../../src/shared/rules/limits.js';
 
 /** The deletions of one revision. */
 interface Step extends Omit<Deletion, 'key'> {
