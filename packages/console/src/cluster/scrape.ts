@@ -17,7 +17,7 @@ const sampleLine =
   /^raftdb_(info|store_keys|store_revision|http_request_duration_seconds_count|(?:proposal|log_write)_duration_seconds_bucket)(?:\{(.*)\})? (\S+)$/gm;
 
 /** Leaves out probes, scrapes and the polling of the cluster view. */
-const dataRoute = /route="\/(?:key|txn|lock|lease|watch)/;
+const dataRoute = /route="\/(?:key|batch|increment|txn|lock|lease|watch)/;
 
 export function parseScrape(text: string): Scrape {
   const scrape: Scrape = {
