@@ -21,7 +21,7 @@ try {
       '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
     ],
   });
-  const page = await browser.newPage({ viewport: { width: 1280, height: 686 }, deviceScaleFactor: 2 });
+  const page = await browser.newPage({ viewport: { width: 1280, height: 820 }, deviceScaleFactor: 2 });
   await page.goto(`${url}/ui/`);
   await writeOrders();
   await page.getByRole('heading', { name: 'Healthy' }).waitFor();
