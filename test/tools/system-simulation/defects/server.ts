@@ -193,8 +193,8 @@ export const serverDefects: readonly Defect[] = [
       },
       {
         file: 'src/services/auth/access.ts',
-        before: 'tokens.find(client.tokenId)',
-        after: 'tokens.findActor(client.tokenId)',
+        before: 'token = tokens.find(client.tokenId)',
+        after: 'token = tokens.findActor(client.tokenId)',
       },
       {
         file: 'src/services/auth/identify-client.ts',
