@@ -184,7 +184,7 @@ describeWithBrowser('texts in the web console', () => {
     await tab.button('Save').waitFor();
     await tab.value.blur();
     await tab.page.getByText('changed in the meantime').waitFor({ state: 'detached' });
-    expect([await tab.value.inputValue(), await tab.button('Save').isDisabled()]).toEqual([text, true]);
+    expect([await tab.code(), await tab.button('Save').isDisabled()]).toEqual([text, true]);
   });
 
   it('does not bring a discarded edit back by undo', async () => {
