@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -34,11 +35,15 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     };
     const provider = new Provider(issuerUrl(), {
       clients: [{ ...client, token_endpoint_auth_method: 'none' }],
-      claims: { openid: ['sub', 'groups'] },
+      claims: { openid: ['sub', 'groups', 'serial'] },
       pkce: { required: () => true },
       clientBasedCORS: () => true,
       issueRefreshToken: () => true,
-      findAccount: (_context, sub) => ({ accountId: sub, claims: () => ({ sub, groups: [`${sub}s`] }) }),
+      // Without the serial, a renewal within a second would give the very token that was refused.
+      findAccount: (_context, sub) => ({
+        accountId: sub,
+        claims: () => ({ sub, groups: [`${sub}s`], serial: randomUUID() }),
+      }),
     });
     provider.on('grant.success', ({ oidc }) => grants.push(oidc.params?.grant_type));
     const handle = provider.callback();
