@@ -22,6 +22,9 @@ export interface Freshness {
 /** Includes every write that was acknowledged before the read began. */
 export const linearizable: Freshness = { consistency: 'consistent', minRevision: 0 };
 
+/** Whatever this node has applied, without waiting. */
+export const local: Freshness = { consistency: 'stale', minRevision: 0 };
+
 /** A leader raises a level below `levelMin` as soon as it is elected. A request waits for that this long, in milliseconds. */
 const risingMs = 2000;
 const pollingIntervalMs = 20;

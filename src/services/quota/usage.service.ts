@@ -6,11 +6,9 @@ import { Access, accessProblem } from '../auth/access.js';
 import { nameOf } from '../auth/rule-scopes.js';
 import { Problem } from '../context/problem.js';
 import type { RequestContext } from '../context/request-context.js';
-import { ReadBarrier } from '../gateway/read-barrier.js';
+import { local, ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { FolderRanking } from './folder-ranking.js';
-
-const local: Freshness = { consistency: 'stale', minRevision: 0 };
 
 const tooManyKeys = new Problem(
   'TIMEOUT',

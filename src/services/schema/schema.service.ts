@@ -8,7 +8,7 @@ import { Access } from '../auth/access.js';
 import type { RequestContext, Deadline } from '../context/request-context.js';
 import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
-import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
+import { linearizable, local, ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { checkDeadline } from '../validation/check-command.js';
@@ -17,7 +17,7 @@ import { concealedBy } from './concealed-keys.js';
 import { convertDraft07 } from './draft-07.js';
 import { nestedWarnings } from './nested-warnings.js';
 import { attachmentWarnings, deletionWarnings } from './side-effects.js';
-import { local, StoredValueCheck } from './stored-value-check.js';
+import { StoredValueCheck } from './stored-value-check.js';
 
 /** How a change is proposed. */
 export interface ChangeOptions {

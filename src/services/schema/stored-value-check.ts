@@ -4,8 +4,7 @@ import { KeyValueStore } from '../../state-machine/index.js';
 import type { Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { RequestContext } from '../context/request-context.js';
-import { ReadBarrier } from '../gateway/read-barrier.js';
-import type { Freshness } from '../gateway/read-barrier.js';
+import { local, ReadBarrier } from '../gateway/read-barrier.js';
 import { groupLimits } from '../validation/schema-queue.js';
 import { validationBusy, Validator } from '../validation/validator.js';
 import { governedValues } from './governed-values.js';
@@ -14,8 +13,6 @@ export const reportedViolationsMax = 100;
 
 /** A report begins no further page after this time. */
 const reportMs = 1000;
-
-export const local: Freshness = { consistency: 'stale', minRevision: 0 };
 
 /** Finds the stored values that break a schema, in the state of this node. */
 @Injectable()
