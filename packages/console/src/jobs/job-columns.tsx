@@ -3,8 +3,8 @@ import type { JobStatus } from 'raftdb-client';
 import { recordSuffix } from '../../../client/src/jobs/job-record.js';
 import { lostRunText, notesOn, runStateOf } from '../../../client/src/jobs/job-texts.js';
 import type { RunState } from '../../../client/src/jobs/job-texts.js';
+import { KeyLink } from '../keys/key-link.js';
 import { formatDuration, formatTime } from '../lib/format.js';
-import { hrefOf } from '../lib/route.js';
 import { abridged } from '../locks/holder.js';
 import { UserText } from '../ui/user-text.js';
 
@@ -24,9 +24,7 @@ const tones: Readonly<Record<RunState, string>> = {
 function Job({ name, cron, timeZone }: JobStatus): VNode {
   return (
     <>
-      <a href={hrefOf('keys', { key: name + recordSuffix })}>
-        <UserText text={abridged(name)} />
-      </a>
+      <KeyLink name={name + recordSuffix} text={abridged(name)} />
       <span class="clipped muted">{cron !== null && <UserText kind="text" text={`${cron} ${timeZone ?? ''}`} />}</span>
     </>
   );

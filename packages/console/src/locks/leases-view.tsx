@@ -1,13 +1,13 @@
 import type { VNode } from 'preact';
 import type { LeasePage, ListedLease } from 'raftdb-client';
+import { KeyLink } from '../keys/key-link.js';
 import { formatCount, unknown } from '../lib/format.js';
-import { hrefOf, queryOf } from '../lib/route.js';
+import { queryOf } from '../lib/route.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { Remaining } from '../ui/figures.js';
 import { Empty, Loaded } from '../ui/notice.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
-import { UserText } from '../ui/user-text.js';
 import { abridged } from './holder.js';
 import { LeaseButton, readLease } from './lease-dialog.js';
 
@@ -62,9 +62,7 @@ function Holdings({ lease, keyCount }: ListedLease): VNode {
     <>
       {keys.slice(0, shownKeysMax).map((key) => (
         <div key={key}>
-          <a href={hrefOf('keys', { key })}>
-            <UserText text={abridged(key)} />
-          </a>
+          <KeyLink name={key} text={abridged(key)} />
         </div>
       ))}
       {keys.length > shownKeysMax && <span class="muted">and {keys.length - shownKeysMax} more</span>}

@@ -1,7 +1,8 @@
 import type { VNode } from 'preact';
 import type { LockPage, LockStatus } from 'raftdb-client';
+import { KeyLink } from '../keys/key-link.js';
 import { formatCount, formatDuration } from '../lib/format.js';
-import { hrefOf, queryOf } from '../lib/route.js';
+import { queryOf } from '../lib/route.js';
 import { visibleText } from '../lib/visible-text.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
@@ -89,9 +90,7 @@ function LockTable({
 function Lock(lock: LockStatus): VNode {
   return (
     <>
-      <a href={hrefOf('keys', { key: holderKeyOf(lock) })}>
-        <UserText text={abridged(lock.name)} />
-      </a>
+      <KeyLink name={holderKeyOf(lock)} text={abridged(lock.name)} />
       <div class="muted">fence {lock.fence}</div>
     </>
   );

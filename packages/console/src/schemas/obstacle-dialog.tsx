@@ -3,6 +3,7 @@ import type { AttachedSchema } from 'raftdb-client';
 import { DiffView } from '../keys/history/diff-view.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
+import { EditConflict } from '../ui/edit-conflict.js';
 import { RevealScope } from './concealable.js';
 import { Warnings } from './report.js';
 import { editOf } from './schema-drafts.js';
@@ -49,10 +50,11 @@ function ConflictDialog({
   };
   const titled = (title: string, { nested }: SchemaEdit): string => (nested ? `${title}, nested` : title);
   return (
-    <Dialog
-      title="The schema changed while you were editing"
-      isWide
-      submit={{ label: current ? 'Overwrite' : 'Attach again', isDestructive: true, run }}
+    <EditConflict
+      subject="schema"
+      label={current ? 'Overwrite' : 'Attach again'}
+      onSave={run}
+      onDiscard={onDiscard}
       onClose={onClose}
     >
       <p>{current ? 'Another version was saved. It stays unless you overwrite it.' : 'It was removed.'}</p>
@@ -62,13 +64,6 @@ function ConflictDialog({
           after={{ title: titled('Your edit', edit), value: edit.text }}
         />
       </RevealScope>
-      <p>
-        Cancel to continue editing, or{' '}
-        <button type="button" class="link" onClick={onDiscard}>
-          discard your edit
-        </button>
-        .
-      </p>
-    </Dialog>
+    </EditConflict>
   );
 }

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { formatCount } from '../../lib/format.js';
-import { Dialog } from '../../ui/dialog.js';
 import type { Closable } from '../../ui/dialog.js';
+import { EditConflict } from '../../ui/edit-conflict.js';
 import { Checkbox } from '../../ui/fields.js';
 import { DiffView } from '../history/diff-view.js';
 import { alreadySaved } from '../stored-key.js';
@@ -28,10 +28,11 @@ export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProp
     onClose();
   };
   return (
-    <Dialog
-      title="The key changed while you were editing"
-      isWide
-      submit={{ label: current ? 'Overwrite' : 'Create again', isDestructive: true, run }}
+    <EditConflict
+      subject="key"
+      label={current ? 'Overwrite' : 'Create again'}
+      onSave={run}
+      onDiscard={discard}
       onClose={onClose}
     >
       <p>{explanation(write, current)}</p>
@@ -47,14 +48,7 @@ export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProp
           Overwrite it even if it changes again
         </Checkbox>
       )}
-      <p>
-        Cancel to continue editing, or{' '}
-        <button type="button" class="link" onClick={discard}>
-          discard your edit
-        </button>
-        .
-      </p>
-    </Dialog>
+    </EditConflict>
   );
 }
 
