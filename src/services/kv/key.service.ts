@@ -122,11 +122,12 @@ export class KeyService {
     context: RequestContext,
     reads: readonly KeyRead[],
     freshness: Freshness,
-    render: (outcomes: ReadOutcome[]) => T,
+    render: (outcomes: ReadOutcome[], currentRevision: number) => T,
   ): Promise<T> {
     return this.barrier.scan(context, { ...freshness, operations: reads.length }, () => {
       this.access.require(context, []);
-      return render(reads.map((read) => this.getOne(context, read)));
+      const outcomes = reads.map((read) => this.getOne(context, read));
+      return render(outcomes, this.store.revision());
     });
   }
 

@@ -4,7 +4,7 @@ import { valueDepthMax } from '../../../shared/rules/limits.js';
 import type { BatchWrite, Condition, Fence } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { QueryParameters } from '../../index.js';
-import { elementsOf, Fields, oneOf, problemAt, rootOf, textOrEmpty } from '../shared/fields.js';
+import { elementsOf, Fields, oneOf, problemAt, rootOf, textOrEmpty, wholeNumber } from '../shared/fields.js';
 import type { Part } from '../shared/fields.js';
 import {
   incrementIn,
@@ -17,13 +17,14 @@ import {
 } from './operation-fields.js';
 
 const operationMembers = {
-  get: ['op', 'key', 'revision'],
+  get: ['op', 'key', 'revision', 'maxBytes'],
   put: ['op', 'key', 'value', 'encoding', 'ttl', 'lease', 'keepTtl', 'ifRevision', 'lock', 'fence'],
   increment: ['op', ...incrementMembers, 'lock', 'fence'],
   delete: ['op', 'key', 'ifRevision', 'lock', 'fence'],
 } as const;
 
 const kindOf = oneOf(['get', 'put', 'increment', 'delete']);
+const sizeOf = wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER });
 
 /** No JSON string can contain this, because its quotation marks are escaped. */
 const writeMember = /"op"\s*:\s*"(?:put|increment|delete)"/g;
@@ -39,7 +40,7 @@ const outline = {
 /** The operations of a request by their kind. */
 export interface Batch {
   readonly count: number;
-  readonly reads: (KeyRead & { readonly position: number })[];
+  readonly reads: (KeyRead & { readonly position: number; readonly maxBytes: number })[];
   readonly writes: BatchWrite[];
   /** Not to be applied now. An earlier attempt may have applied them. */
   readonly skippedWrites: BatchWrite[];
@@ -105,7 +106,8 @@ function addOperation(
   }
   const key = fields.required('key', keyOf);
   if (op === 'get') {
-    batch.reads.push({ position, key, revision: fields.optional('revision', revisionOf, null) });
+    const revision = fields.optional('revision', revisionOf, null);
+    batch.reads.push({ position, key, revision, maxBytes: fields.optional('maxBytes', sizeOf, Infinity) });
     return;
   }
   const condition = fields.optional('ifRevision', conditionOf, null);

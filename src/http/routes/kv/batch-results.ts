@@ -4,7 +4,7 @@ import type { ReadOutcome } from '../../../services/kv/key.service.js';
 import { itemJson, lifetimeJson, jsonLength, sumJson } from '../../../state-machine/index.js';
 import type { BatchWrite } from '../../../state-machine/index.js';
 import { HttpResponse, joinBody, lengthOf, Problem } from '../../index.js';
-import type { BodyText } from '../../index.js';
+import type { BodyText, HeaderList } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import type { Batch } from './batch-body.js';
 import { conditionFailure } from './conditions.js';
@@ -17,6 +17,8 @@ const tooLarge = new Problem(
   'RESULT_TOO_LARGE',
   `The values of one batch must total at most ${batchReadBytesMax} bytes. Read this key in another request.`,
 );
+
+const aboveMaxBytes = new Problem('RESULT_TOO_LARGE', 'The value is longer than maxBytes.');
 
 const skipped: readonly BodyText[] = ['null'];
 
@@ -43,25 +45,27 @@ export class BatchResults {
     }
   }
 
-  /** Keeps views of the store: call {@link answer} in the same turn, or add the reads again. */
+  /** Keeps views of the store: call {@link response} in the same turn, or add the reads again. */
   addReads(outcomes: readonly ReadOutcome[]): void {
     let bytes = 0;
     for (const [index, read] of this.batch.reads.entries()) {
       const outcome = outcomes[index] ?? tooLarge;
       const length = outcome instanceof Problem || outcome.stored === undefined ? 0 : jsonLength(outcome.stored);
       const fits = bytes === 0 || length === 0 || bytes + length <= batchReadBytesMax;
-      bytes += fits ? length : 0;
-      this.results[read.position] = readJson(read, fits ? outcome : tooLarge);
+      const refusal = length > read.maxBytes ? aboveMaxBytes : fits ? null : tooLarge;
+      bytes += refusal === null ? length : 0;
+      this.results[read.position] = readJson(read, refusal ?? outcome);
     }
   }
 
-  response(): HttpResponse {
+  /** @param headers - Which state the reads saw. */
+  response(headers: HeaderList = []): HttpResponse {
     const parts: BodyText[] = ['{"results":['];
     for (const [position, result] of this.results.entries()) {
       parts.push(position === 0 ? '' : ',', ...result);
     }
     parts.push(']}\n');
-    return new HttpResponse(200, contentHeaders, joinBody(parts));
+    return new HttpResponse(200, [...contentHeaders, ...headers], joinBody(parts));
   }
 }
 

@@ -16,7 +16,7 @@ import {
 } from '../../index.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
 import { incrementDescription, incrementFields, incrementRemainingMs } from './increment.api-docs.js';
-import { writeProblems } from './key.api-docs.js';
+import { readHeaders, writeProblems } from './key.api-docs.js';
 import { itemSchema, lifetimeFields, operationKey as key } from './key.dto.js';
 
 const guards = {
@@ -37,6 +37,11 @@ const operationSchema = z
         op: z.literal('get'),
         key,
         revision: z.int().min(0).optional().meta({ description: 'Reads the value that the key had then.' }),
+        maxBytes: z
+          .int()
+          .min(0)
+          .optional()
+          .meta({ description: 'A value whose JSON is longer gets `RESULT_TOO_LARGE`.' }),
       })
       .meta({ id: 'BatchGet' }),
     z
@@ -106,7 +111,11 @@ export function ApiRunBatch(): MethodDecorator {
         'Applies the writes in order, each in a revision of its own, and then serves the reads. Each operation succeeds or fails alone. Batches above 16 KiB that wait for a future `min-revision` may fill a quarter of `http-request-bytes-max`. The reads of further ones get 503 `OVERLOADED`.',
     }),
     ApiBody({ required: true, schema: schemaRef(batchSchema) }),
-    ApiJsonResponse('The result of each operation.', resultsSchema),
+    ApiJsonResponse(
+      'The result of each operation. The headers of a read are absent if none has run.',
+      resultsSchema,
+      readHeaders,
+    ),
     ApiIdempotency(
       'A retry with the same key applies no write again and gets their results, on any node. It repeats the reads.',
     ),

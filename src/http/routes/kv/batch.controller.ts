@@ -26,6 +26,7 @@ import type { Batch } from './batch-body.js';
 import { BatchResults } from './batch-results.js';
 import { ApiRunBatch } from './batch.api-docs.js';
 import { refuseCondition } from './conditions.js';
+import { ReadHeaders } from './read-headers.js';
 
 /** Independent reads and writes in one request (ADR 31). */
 @ApiTags('keys')
@@ -38,6 +39,7 @@ export class BatchController {
     private readonly admission: Admission,
     private readonly revisionWaits: RevisionWaits,
     private readonly routing: LeaderRouting,
+    private readonly readHeaders: ReadHeaders,
     private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
@@ -108,16 +110,17 @@ export class BatchController {
 
   /** Copies no value while there is no room for the response, and reads again once there is. */
   private async read(request: ApiRequest, { reads, freshness, results }: Reading): Promise<HttpResponse> {
-    const response = await this.keys.getEach(request, reads, freshness, (outcomes) => {
+    const respond = (revision: number): HttpResponse => results.response(this.readHeaders.of(freshness, revision));
+    const response = await this.keys.getEach(request, reads, freshness, (outcomes, revision) => {
       results.addReads(outcomes);
-      return reserveCapacity(request.socket, results.length) ? results.response() : null;
+      return reserveCapacity(request.socket, results.length) ? respond(revision) : null;
     });
     return (
       response ??
       withCapacity(request, results.length, () =>
-        this.keys.getEach(request, reads, freshness, (outcomes) => {
+        this.keys.getEach(request, reads, freshness, (outcomes, revision) => {
           results.addReads(outcomes);
-          return results.response();
+          return respond(revision);
         }),
       )
     );

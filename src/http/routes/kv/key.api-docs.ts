@@ -39,7 +39,7 @@ export const writeProblems: readonly ProblemCode[] = [
 export const valueProblems: readonly ProblemCode[] = ['VALUE_TOO_LARGE', 'SCHEMA_VIOLATION', ...bodyProblems];
 
 const etag = headersOf({ ETag: 'The `modRevision` of the key in quotes.' });
-const readHeaders = {
+export const readHeaders = {
   ...requestIdHeader,
   ...headersOf({
     'Raftdb-Consistency': 'Consistency level of the read.',

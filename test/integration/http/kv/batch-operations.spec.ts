@@ -164,6 +164,13 @@ describe('reads', () => {
     ]);
     expect(codesOf(await run([get('small'), get('large'), get('small')]))).toEqual([200, 'RESULT_TOO_LARGE', 200]);
   });
+
+  test('above their maxBytes are refused alone, and take nothing from the others', async () => {
+    await start();
+    await run([put('large', { value: 'x'.repeat(1024 * 1024 - 2) }), put('small', { value: 'é' })]);
+    const reads = [get('large', { maxBytes: 4 }), ...[4, 3, -1].map((maxBytes) => get('small', { maxBytes }))];
+    expect(codesOf(await run(reads))).toEqual(['RESULT_TOO_LARGE', 200, 'RESULT_TOO_LARGE', 'INVALID_PARAMETER']);
+  });
 });
 
 test('the rate limit counts operations, but not those of a retry that took effect', async () => {
