@@ -1,9 +1,9 @@
 import { once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import { heartbeatHeader } from '../../../../src/shared/protocol/failover.js';
 import { SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import { BodyMemory, Share } from './body-memory.js';
+import type { Caller } from './caller.js';
 import { omitSentByte } from './half-close.js';
 import { Refusal } from './refusal.js';
 
@@ -15,18 +15,12 @@ export interface BodyLimits {
   readonly stallMsMax: number;
 }
 
-/** A request with its response. */
-export interface Caller {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  /** Aborts when the response is complete or the connection is closed. */
-  readonly signal: AbortSignal;
-}
-
 /** A response is written in pieces, which show the caller's progress. */
 const pieceBytes = 64 * 1024;
 
 const newline = 0x0a;
+
+const noBody = Buffer.alloc(0);
 
 /** How long the rest of a refused body is still read. A close before its end would reset the connection, and lose the response. */
 const lingerMs = 5000;
@@ -41,38 +35,45 @@ export class Bodies {
     this.responses = new BodyMemory(limits.heldBytesMax);
   }
 
-  /** The body counts until the caller's signal aborts, because retries need it. @throws Refusal; if the caller has disconnected. */
-  read({ request, response, signal }: Caller): Promise<Buffer> {
+  /** The body counts until the caller's scope ends, because retries need it. @throws Refusal; if the caller has disconnected. */
+  read(caller: Caller): Promise<Buffer> | Buffer {
+    const { request, response, scope } = caller;
     const length = Number(request.headers['content-length'] ?? 0);
     this.requireSize(length);
+    if (length <= SMALL_BODY_BYTES && request.headers['transfer-encoding'] === undefined) {
+      return length === 0 ? noBody : readSmall(caller, length);
+    }
     const chunks = request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
-    return new Share(this.requests, signal, () => response.destroy()).collect(chunks, (bytes) => {
+    return new Share(this.requests, scope, () => response.destroy()).collect(chunks, (bytes) => {
       this.requireSize(bytes);
       return length || Math.min(2 * bytes, this.limits.bodyBytesMax);
     });
   }
 
   /** Reads the response of a node. It counts while it arrives, and again while it is written. @param length - Null if it is unknown. */
-  collect({ signal }: Caller, chunks: AsyncIterable<Uint8Array>, length: number | null): Promise<Buffer> {
-    const share = new Share(this.responses, signal, null);
+  collect({ scope }: Caller, chunks: AsyncIterable<Uint8Array>, length: number | null): Promise<Buffer> {
+    const share = new Share(this.responses, scope, null);
     return share.collect(chunks, (bytes) => length ?? 2 * bytes).finally(share.release);
   }
 
   /** @throws If the caller has disconnected or the body has failed. The response is then incomplete. */
   async write(caller: Caller, { status, headers, body }: ForwardedResponse): Promise<void> {
-    const { request, response, signal } = caller;
+    const { request, response, scope } = caller;
     const isWhole = body instanceof Uint8Array;
     response.writeHead(status, isWhole && status !== 304 ? { ...headers, 'content-length': body.length } : headers);
     omitSentByte(response);
-    if (request.method !== 'HEAD') {
+    const isSmall = isWhole && body.length <= SMALL_BODY_BYTES && request.complete;
+    if (request.method !== 'HEAD' && !isSmall) {
       await (isWhole
         ? this.writeChunk(caller, body)
         : this.writeStream(caller, body, Number(headers[heartbeatHeader])));
     }
     if (!request.complete) {
-      await this.waitFor(caller, once(request.resume(), 'end', { signal }), lingerMs);
+      await this.waitFor(caller, once(request.resume(), 'end', scope), lingerMs);
     }
-    await this.waitFor(caller, once(response.end(), 'finish', { signal }));
+    // For HEAD, Node leaves the body out.
+    response.end(isSmall ? body : undefined);
+    await this.waitFor(caller, new Promise<void>((resolve) => scope.onEnd(resolve)));
   }
 
   private requireSize(bytes: number): void {
@@ -104,12 +105,12 @@ export class Bodies {
 
   /** @returns The share of a large chunk. */
   private async writeChunk(caller: Caller, bytes: Uint8Array): Promise<Share | null> {
-    const { response, signal } = caller;
-    const share = bytes.length > SMALL_BODY_BYTES ? new Share(this.responses, signal, () => response.destroy()) : null;
+    const { response, scope } = caller;
+    const share = bytes.length > SMALL_BODY_BYTES ? new Share(this.responses, scope, () => response.destroy()) : null;
     share?.take(bytes.length);
     for (let at = 0; at < bytes.length; at += pieceBytes) {
       if (!response.write(bytes.subarray(at, at + pieceBytes))) {
-        await this.waitFor(caller, once(response, 'drain', { signal }));
+        await this.waitFor(caller, once(response, 'drain', scope));
       }
       share?.advance(pieceBytes);
     }
@@ -129,4 +130,17 @@ export class Bodies {
       clearTimeout(timer);
     }
   }
+}
+
+/** A small body does not count, and an iterator would take longer than the rest of its request. */
+function readSmall({ request, scope }: Caller, length: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  return scope.wait((resolve) => {
+    request
+      .on('data', (chunk: Buffer) => chunks.push(chunk))
+      .on('end', () => {
+        resolve(Buffer.concat(chunks, length));
+      });
+    return () => undefined;
+  });
 }

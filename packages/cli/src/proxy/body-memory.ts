@@ -1,5 +1,7 @@
 import { ByteBudget, ranks, SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
 import type { Transfer } from '../../../../src/shared/io/byte-budget.js';
+import { onAbort } from '../../../client/src/lifetime/signals.js';
+import type { Signal } from '../../../client/src/lifetime/signals.js';
 
 /** The memory for the bodies of one direction. It is exceeded by at most the body that was admitted last, and that with the overdraft. */
 export class BodyMemory {
@@ -20,12 +22,13 @@ export class Share implements Transfer {
   blockedBytes = 0;
   movedBytes = 0;
   private hasOverdraft = false;
+  private unsubscribe: (() => void) | null = null;
   private endWait: (() => void) | null = null;
 
   /** @param disconnect - Called if the body moves too slowly while others need its memory. Null if that is not up to the caller. */
   constructor(
     private readonly memory: BodyMemory,
-    private readonly signal: AbortSignal,
+    private readonly signal: Signal,
     private readonly disconnect: (() => void) | null,
   ) {}
 
@@ -59,7 +62,7 @@ export class Share implements Transfer {
   take(bytes: number): void {
     const { budget } = this.memory;
     this.signal.throwIfAborted();
-    this.signal.addEventListener('abort', this.release);
+    this.unsubscribe ??= onAbort(this.signal, this.release);
     budget.add(bytes - this.blockedBytes);
     this.blockedBytes = bytes;
     if (this.disconnect !== null) {
@@ -78,7 +81,8 @@ export class Share implements Transfer {
 
   readonly release = (): void => {
     const { budget, overdraft } = this.memory;
-    this.signal.removeEventListener('abort', this.release);
+    this.unsubscribe?.();
+    this.unsubscribe = null;
     this.endWait?.();
     budget.transfers.delete(this);
     budget.add(-this.blockedBytes);

@@ -3,6 +3,7 @@
  * undocumented fields, which half-close.spec.ts checks against real connections.
  */
 import type { Server, ServerResponse } from 'node:http';
+import type { Caller } from './caller.js';
 
 /** Every response begins with it. */
 const firstByte = 'H';
@@ -19,7 +20,7 @@ export function allowHalfClose(server: Server): void {
  *
  * @param isLasting - The request is for a lock or watch, whose caller counts as gone at once.
  */
-export function closeIfGone(response: ServerResponse, isLasting: boolean): void {
+export function closeIfGone({ response, scope }: Caller, isLasting: boolean): void {
   const { socket } = response.req;
   const check = (): void => {
     if (isLasting) {
@@ -32,8 +33,8 @@ export function closeIfGone(response: ServerResponse, isLasting: boolean): void 
   if (socket.readableEnded) {
     check();
   } else {
-    socket.once('end', check);
-    response.once('close', () => socket.off('end', check));
+    socket.on('end', check);
+    scope.onEnd(() => socket.off('end', check));
   }
 }
 

@@ -6,9 +6,12 @@ import { closeUnparsed } from '../../../../src/shared/io/close-unparsed.js';
 import { framingFaultOf } from '../../../../src/shared/protocol/framing.js';
 import type { ForwardedResponse } from '../../../client/src/forwarding/exchange.js';
 import type { Forwarder } from '../../../client/src/forwarding/forwarder.js';
+import { Scope } from '../../../client/src/lifetime/scope.js';
 import { maintainsLease } from '../../../client/src/requests/routes.js';
+import { systemRuntime } from '../../../client/src/runtime.js';
 import { Bodies } from './bodies.js';
-import type { BodyLimits, Caller } from './bodies.js';
+import type { BodyLimits } from './bodies.js';
+import type { Caller } from './caller.js';
 import { admit } from './guard.js';
 import { allowHalfClose, closeIfGone } from './half-close.js';
 import { listen } from './listen-address.js';
@@ -96,9 +99,8 @@ export class ProxyServer {
       closeUnparsed(request.socket);
       return;
     }
-    const closing = new AbortController();
-    const caller = { request, response, signal: closing.signal };
-    response.once('close', closing.abort.bind(closing, responseClosed));
+    const caller = { request, response, scope: new Scope(systemRuntime) };
+    response.on('close', caller.scope.end.bind(caller.scope, responseClosed));
     this.openRequests += 1;
     try {
       if (response.socket === null) {
@@ -137,7 +139,7 @@ export class ProxyServer {
   }
 
   private async respondTo(caller: Caller): Promise<ForwardedResponse> {
-    const { request, signal } = caller;
+    const { request, scope: signal } = caller;
     const { url: target = '', headers } = request;
     const { route, method, path } = admit(request);
     const fault = framingFaultOf(headers);
@@ -151,7 +153,7 @@ export class ProxyServer {
     if (!maintainsLease(route)) {
       this.requireRoom();
     }
-    closeIfGone(caller.response, route.proxyKind === 'lock' || route.proxyKind === 'watch');
+    closeIfGone(caller, route.proxyKind === 'lock' || route.proxyKind === 'watch');
     const body = await this.bodies.read(caller);
     const collect = this.bodies.collect.bind(this.bodies, caller);
     return this.forwarder.forward({ route, method, target, headers, body, signal, collect }).then(withProxyRemedy);
