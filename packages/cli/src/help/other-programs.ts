@@ -117,6 +117,11 @@ Requests:
   the response is 503 NO_LEADER. The proxy has no cache. A caller may close its sending side after
   a request, as nc -N does. For a lock or a watch, that counts as a disconnect.
 
+Batches:
+  Concurrent requests that read, write or delete one key travel to the node in batches. Each gets
+  its usual response, with the X-Request-Id of its batch. A request goes alone if it has a parameter
+  other than level or ttl, a condition, an Idempotency-Key, an X-Request-Id or a traceparent.
+
 Locks:
   The caller renews and releases its locks. If it disconnects before it has the response, or that
   is an error, the proxy cancels the request. It does not if the caller has sent an Idempotency-Key

@@ -9,7 +9,7 @@ import { patienceMs } from '../../../../test/support/eventually.js';
 import { bearer, TokenNode } from '../../../../test/support/http/token-node.js';
 import { freePorts, listenOnLoopback } from '../../../../test/support/ports.js';
 import { Forwarder } from '../../../client/src/forwarding/forwarder.js';
-import { RaftdbClient } from '../../../client/src/index.js';
+import { exactJson, RaftdbClient } from '../../../client/src/index.js';
 import type { ClientOptions } from '../../../client/src/index.js';
 import { proxyLimits, ProxyServer } from '../../src/proxy/proxy-server.js';
 import type { ProxyLimits } from '../../src/proxy/proxy-server.js';
@@ -105,18 +105,30 @@ export class ProxiedNode {
   private constructor(
     readonly node: TokenNode,
     readonly link: Link,
-    readonly proxy: { readonly port: number; readonly server: ProxyServer; readonly client: RaftdbClient },
+    readonly proxy: {
+      readonly port: number;
+      readonly server: ProxyServer;
+      readonly forwarder: Forwarder;
+      readonly client: RaftdbClient;
+    },
   ) {}
 
   static async start({ settings, limits, client: options }: ProxiedOptions = {}): Promise<ProxiedNode> {
     const node = await TokenNode.start(settings);
     const link = new Link(await listenOnLoopback(node.http.app));
     const endpoints = `127.0.0.1:${await listenOnLoopback(link.server)}`;
-    const client = new RaftdbClient({ endpoints, token: node.root, timeoutMs: patienceMs, ...options });
-    const server = new ProxyServer(new Forwarder(client), { ...proxyLimits, ...limits });
+    const client = new RaftdbClient({
+      endpoints,
+      token: node.root,
+      timeoutMs: patienceMs,
+      json: exactJson,
+      ...options,
+    });
+    const forwarder = new Forwarder(client);
+    const server = new ProxyServer(forwarder, { ...proxyLimits, ...limits });
     const [port = 0] = await freePorts(1);
     await server.listen({ host: '127.0.0.1', port });
-    return new ProxiedNode(node, link, { port, server, client });
+    return new ProxiedNode(node, link, { port, server, forwarder, client });
   }
 
   /** Calls the proxy. */

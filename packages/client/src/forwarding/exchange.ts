@@ -4,6 +4,7 @@ import { SMALL_BODY_BYTES } from '../../../../src/shared/io/byte-budget.js';
 import { assert } from '../../../../src/shared/lib/assert.js';
 import { durationMs } from '../../../../src/shared/lib/duration.js';
 import { RaftdbError } from '../errors.js';
+import type { Signal } from '../lifetime/signals.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { Call, Method } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
@@ -26,7 +27,7 @@ export interface ForwardedRequest {
   readonly headers: Readonly<Record<string, unknown>>;
   readonly body: Uint8Array;
   /** Must abort when the caller has disconnected, or has got its response. */
-  readonly signal: AbortSignal;
+  readonly signal: Signal;
   /** Reads a node's large response once there is memory for it. @param length - Null if it is unknown. */
   readonly collect: (chunks: AsyncIterable<Uint8Array>, length: number | null) => Promise<Buffer>;
 }
@@ -65,7 +66,7 @@ const refusalMs = 1000;
 /** One forwarded request: what its calls have in common, and the responses that they have got. */
 export class Exchange {
   readonly target: Target;
-  readonly call: Omit<Call, 'kind'> & { readonly headers: Headers; readonly signal: AbortSignal };
+  readonly call: Omit<Call, 'kind'> & { readonly headers: Headers; readonly signal: Signal };
   /** When the attempt was sent that succeeded last, by `Runtime.nowMs()`. */
   sentMs = 0;
   private success: HttpAnswer | undefined;
@@ -115,8 +116,15 @@ export class Exchange {
 
   /** Performs a call, and returns its whole response. */
   async send(call: Pick<Call, 'kind'> & Partial<Call>): Promise<WholeResponse> {
-    await this.requester.text({ ...this.call, ...call });
-    return this.lastSuccess();
+    const sent = { ...this.call, ...call };
+    // The operation of a batched call makes its response.
+    return (await this.requester.parsed<WholeResponse | null>(sent, () => null)) ?? this.lastSuccess();
+  }
+
+  /** The headers of the last successful response, which may be that of a batch. */
+  successHeaders(): Headers {
+    assert(this.success !== undefined, 'a call has succeeded');
+    return this.headersOf(this.success);
   }
 
   lastSuccess(): WholeResponse {

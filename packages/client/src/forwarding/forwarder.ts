@@ -4,6 +4,7 @@ import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
 import { kindAt } from '../requests/call.js';
 import { needsIdempotencyKey } from '../requests/routes.js';
+import { operationOf } from './batched-request.js';
 import { Exchange } from './exchange.js';
 import type { ForwardedRequest, ForwardedResponse } from './exchange.js';
 import { forwardLock } from './forward-lock.js';
@@ -64,6 +65,7 @@ export class Forwarder {
     const idempotencyKey =
       call.idempotencyKey ?? (needsIdempotencyKey(kind) ? requester.newIdempotencyKey() : undefined);
     // A watch gets here with an invalid `wait`, which the node refuses.
-    return exchange.send({ kind: kindAt(target.text, kind === 'watch' ? 'read' : kind), idempotencyKey });
+    const sentKind = kindAt(target.text, kind === 'watch' ? 'read' : kind);
+    return exchange.send({ kind: sentKind, idempotencyKey, operation: operationOf(exchange) });
   }
 }

@@ -56,7 +56,7 @@ interface Hooks {
   readonly readBody?: (response: HttpAnswer) => Promise<string>;
   /** Called for each attempt that fails or stalls, also one that the signal aborted. */
   readonly onFailure?: (error: RaftdbError) => void;
-  /** Called at the end of each attempt, with its response if one has begun, and with the time at which it was sent. */
+  /** Called at the end of each attempt, also of its batch, with the response if one has begun, and with the time at which it was sent. */
   readonly onResponse?: (response: HttpAnswer | undefined, error: RaftdbError | null, sentMs: number) => void;
   /** Called with each time that is left out of `timeoutMs`. */
   readonly onExtended?: (ms: number) => void;
@@ -75,6 +75,8 @@ export interface WriteTargets {
 export interface Operation {
   /** The read level; null for a write. */
   readonly level: string | null;
+  /** The caller passes a node's refusal on as it is, so a refused operation is repeated as a request of its own. */
+  readonly needsOwnRefusal?: boolean;
   /** Null if a batch cannot express this call, or if its value is too long to be worth encoding. */
   toJson(valueLengthMax: number): string | null;
   /** What the call resolves with. */

@@ -168,8 +168,13 @@ export class Batch {
       onExtended: (ms) => {
         this.startedMs += ms;
       },
-      signal: this.scope?.signal,
+      signal: this.scope ?? undefined,
       prepare: (call) => this.prepare(call),
+      onResponse: (response, error, sentMs) => {
+        for (const { parts } of this.calls) {
+          parts.call.onResponse?.(response, error, sentMs);
+        }
+      },
       onFailure: (error) => {
         this.isInFlight = false;
         this.failures.push(error);
@@ -183,7 +188,7 @@ export class Batch {
       this.isOpen = false;
       this.calls = this.calls.filter(({ isAborted }) => !isAborted);
       this.abortedCount = 0;
-      this.body = `{"operations":[${this.calls.map(({ json }) => json).join(',')}]}`;
+      this.body = `{"operations":[${this.calls.map(({ parts }) => parts.json).join(',')}]}`;
     }
     this.isInFlight = true;
     const skipped = this.skippedPositions();

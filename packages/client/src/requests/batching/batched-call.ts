@@ -32,15 +32,11 @@ export class BatchedCall {
   private fail!: (reason: unknown) => void;
   private unsubscribe: Cancel | null = null;
 
-  constructor(private readonly parts: CallParts) {
+  constructor(readonly parts: CallParts) {
     this.result = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.fail = reject;
     });
-  }
-
-  get json(): string {
-    return this.parts.json;
   }
 
   /** Rejects the call as soon as its signal aborts. @param onAborted - Tells whether it may have taken effect. */
@@ -59,23 +55,27 @@ export class BatchedCall {
     return this.parts.call.signal?.aborted === true;
   }
 
-  /** @returns False if the call did not take effect and a request of its own may succeed, such as a read that did not fit. */
+  /** @returns False if the call did not take effect, and needs a request of its own. */
   settle(result: BatchResult | null, { origin, requestId, isUndecided }: ResultSource): boolean {
     const { operation } = this.parts;
     this.unsubscribe?.();
-    if (result?.status === 200 || result?.code === 'KEY_NOT_FOUND') {
+    if (result === null) {
+      return false;
+    }
+    if (result.status === 200 || result.code === 'KEY_NOT_FOUND') {
       this.resolve(operation.bodyOf(result));
       return true;
     }
-    if (result === null || (operation.level !== null && result.code !== 'FORBIDDEN')) {
+    // A forbidden operation neither finds nor leaves an idempotency record.
+    const isUncertain = isUndecided && result.code === 'FORBIDDEN';
+    if (!isUncertain && isRepeatedAlone(operation, result)) {
       return false;
     }
     // The program knows nothing of the batch.
     const text = JSON.stringify({ ...result, requestId, detail: result.detail?.replace(/^operations\S+: /, '') });
     const failure = { kind: 'status', status: result.status, retryAfter: null, text, json: JSON } as const;
     const { error } = verdictOf(failure, { origin, canTakeEffect: true });
-    // A forbidden operation neither finds nor leaves an idempotency record.
-    this.fail(isUndecided && error.code === 'FORBIDDEN' ? unlessUncertain(error, [{ happened: 'unknown' }]) : error);
+    this.fail(isUncertain ? unlessUncertain(error, [{ happened: 'unknown' }]) : error);
     return true;
   }
 
@@ -92,4 +92,9 @@ export class BatchedCall {
       order.run({ ...call, startedMs }, parser).then(this.resolve, this.fail);
     }
   }
+}
+
+/** Alone, a refused read may succeed, such as one that did not fit. */
+function isRepeatedAlone({ level, needsOwnRefusal = false }: Operation, { code }: BatchResult): boolean {
+  return needsOwnRefusal || (level !== null && code !== 'FORBIDDEN');
 }
