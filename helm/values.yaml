@@ -280,6 +280,7 @@ backup:
   # Creates a CronJob that writes backups to S3 or to a volume.
   enabled: false
   # Public keys, as `- age1...`, to encrypt backups for. Empty: backups are not encrypted, and contain no tokens.
+  # It must not be empty with `encryption.existingSecret`.
   recipients: []
   # Secret whose key `identity` holds the private key of a recipient. It needs to exist only during a restore.
   identitySecret: ''

@@ -99,7 +99,8 @@ function clientSections(client: Declaration, methods: readonly Member[], names: 
 function section(declaration: Declaration, names: Names): string[] {
   const hasSignature = ts.isFunctionDeclaration(declaration) || ts.isTypeAliasDeclaration(declaration);
   const head = entry(declaration, hasSignature ? [signatureOf(declaration)] : [], names);
-  const members = membersOf(declaration).filter((member) => isListed(member, declaration));
+  // Two base interfaces can extend the same one.
+  const members = [...new Set(membersOf(declaration))].filter((member) => isListed(member, declaration));
   const ownerOf = (member: Member): string => nameOf(member.parent as Declaration);
   // An inherited option is described once, under the interface that declares it, if that has a heading.
   const owners = [...new Set(members.map(ownerOf))].filter((name) => name !== nameOf(declaration) && names.has(name));

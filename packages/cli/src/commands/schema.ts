@@ -42,7 +42,7 @@ export function addSchemaCommands(program: Command): void {
     .description('attach a schema in JSON or YAML, and list the values that violate it; - is standard input')
     .option('--nested', 'with --prefix: the schema describes the tree of keys, not each value')
     .option('--dry-run', 'only check the present values; exits with 4 if any violates the schema')
-    .option('-y, --yes', 'accept the warnings, such as that values are no longer concealed or increments are refused')
+    .option('-y, --yes', 'accept the warnings, such as that values are no longer concealed')
     .addHelpText('after', schemaSetHelp)
     .action(withClient<SetFlags>(setSchema));
   scoped('get <key>').description('print a schema').action(withClient<ScopeFlags>(getSchema));
