@@ -44,7 +44,7 @@ export class PastView extends KeyView {
     const form = toOrderedForm(key);
     const slot = records.slotOf(form);
     if (slot !== undefined && records.readSlot(slot).modRevision <= revision) {
-      return !isForGood(records.extraOf(key));
+      return !isForGood(records.extraOfSlot(slot));
     }
     const newest = slot === undefined ? history.deletionOf(form) : history.newestOf(slot);
     return !isForGood(history.read(history.firstAfter(revision, newest)).former?.extra ?? null);
