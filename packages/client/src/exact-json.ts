@@ -40,9 +40,29 @@ function parse(response: string): unknown {
     values.push(rawJson(response.slice(start, end).trim()));
     storedMember.lastIndex = end;
   }
-  const revive = (name: string, found: unknown): unknown =>
-    name === 'value' || name === 'previous' ? values[found as number] : found;
-  return JSON.parse(outline + response.slice(end), values.length === 0 ? undefined : revive);
+  const parsed: unknown = JSON.parse(outline + response.slice(end));
+  if (values.length > 0) {
+    insertValues(parsed, values);
+  }
+  return parsed;
+}
+
+/** Replaces each index in an outline with its value. A reviver would make `JSON.parse` several times as slow. */
+function insertValues(outline: unknown, values: readonly (RawJson | null)[]): void {
+  if (Array.isArray(outline)) {
+    for (const element of outline) {
+      insertValues(element, values);
+    }
+  } else if (typeof outline === 'object' && outline !== null) {
+    const members = outline as Record<string, unknown>;
+    for (const name of Object.keys(members)) {
+      if (name === 'value' || name === 'previous') {
+        members[name] = values[members[name] as number];
+      } else {
+        insertValues(members[name], values);
+      }
+    }
+  }
 }
 
 function stringify(value: unknown): string {
@@ -56,11 +76,14 @@ function textOf(given: unknown, name: string, ancestors: Set<object>): string | 
   if (typeof value === 'bigint') {
     return String(value);
   }
-  if (typeof value !== 'object' || value === null || isBoxed(value)) {
+  if (typeof value !== 'object' || value === null) {
     return JSON.stringify(value);
   }
   if (isRawJson(value)) {
     return value[source];
+  }
+  if (isBoxed(value)) {
+    return JSON.stringify(value);
   }
   if (ancestors.has(value)) {
     throw new TypeError('A value must be JSON-serializable: this one contains itself.');
@@ -89,7 +112,10 @@ function isBoxed(value: object): boolean {
 
 /** The content of a JSON string. Any other JSON stays as it is. */
 export function unquoted(json: string): string {
-  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
+  if (!json.startsWith('"')) {
+    return json;
+  }
+  return json.includes('\\') ? (JSON.parse(json) as string) : json.slice(1, json.lastIndexOf('"'));
 }
 
 /** JSON on one line: only the whitespace between tokens is removed. */
