@@ -19,6 +19,7 @@ import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
 import type { Namespace } from './namespace.js';
 import { getOperation } from './operations.js';
+import { allPages } from './paging.js';
 import { kindAt } from './requests/call.js';
 import type { Call, CallOptions, Operation } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
@@ -226,14 +227,9 @@ export class Reader extends Writer {
     }
   }
 
-  /** All pages, at the revision of the first. */
-  private async *pages<Value>(prefix: string, options: FolderOptions): AsyncGenerator<FolderPage<Value>, void> {
-    let page = await this.page<Value>(prefix, options);
-    yield page;
-    while (page.next !== null) {
-      page = await this.page<Value>(prefix, { ...options, after: page.next, revision: page.revision });
-      yield page;
-    }
+  private pages<Value>(prefix: string, options: FolderOptions): AsyncGenerator<FolderPage<Value>, void> {
+    const { runtime } = this.requester.lifecycle;
+    return allPages(runtime, (position) => this.page<Value>(prefix, { ...options, ...position }), options.signal);
   }
 
   private async readPage<Value>(prefix: string, options: FolderOptions): Promise<FolderPage<Value>> {
