@@ -71,10 +71,8 @@ Output:
   suffix on its key: "KEY\\u0000base64": "//4=".
 
 Skipped keys:
-  Keys with a lease or TTL are skipped, because an import would make them permanent. If a key
-  changes repeatedly during the export, raftctl may be unable to tell whether the exported version
-  was permanent. Unless the key still exists and is permanent, raftctl then skips it and names it
-  on standard error. For an exact copy of a busy store, use raftctl backup.
+  Keys with a lease or TTL are skipped, because an import would make them permanent. For an exact
+  copy, use raftctl backup.
 
 Example:
   raftctl export app/ > keys.json`;

@@ -1,13 +1,14 @@
-import type { Item, RaftdbClient } from '../../../client/src/index.js';
-import type { Context } from '../command.js';
+import type { MarkedPage } from '../../../../src/shared/protocol/answers.js';
 import { exactJson } from '../../../client/src/exact-json.js';
-import { toBase64 } from '../../../client/src/values/bytes.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
+import { queryOf } from '../../../client/src/keys.js';
+import { allPages } from '../../../client/src/paging.js';
+import { systemRuntime } from '../../../client/src/runtime.js';
+import type { Context } from '../command.js';
 import { writeAll } from '../output/listing.js';
 import { counted } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
 import { bytesSuffix } from './entry.js';
-import { ExpiringKeys, lifetimeOf } from './expiring-keys.js';
-import type { Lifetime } from './expiring-keys.js';
 
 /** `raftctl export`. It skips keys with a lease or a TTL, because an import would make them permanent. */
 export async function exportKeys({ client, output }: Context<unknown>, prefix = ''): Promise<void> {
@@ -16,18 +17,16 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
   let skipped = 0;
   async function* lines(): AsyncGenerator<string, void> {
     let before = '{';
-    for await (const [{ key, value }, lifetime] of classifiedItems(client, prefix)) {
-      progress?.add(1);
-      if (lifetime === 'expiring') {
-        skipped += 1;
-      } else if (lifetime === 'unknown') {
-        output.note(
-          `Skipped ${JSON.stringify(key)}: it changed during the export, so it is unknown whether it was permanent. Use \`raftctl backup\` for an exact copy.`,
-        );
-        await output.notesDrained();
-      } else {
-        yield `${before}\n  ${memberOf(key, value)}`;
-        before = ',';
+    for await (const { items } of markedPages(client, prefix)) {
+      progress?.add(items.length);
+      for (const { key, value, encoding, expiring } of items) {
+        if (expiring === true) {
+          skipped += 1;
+        } else {
+          const name = encoding === 'base64' ? key + bytesSuffix : key;
+          yield `${before}\n  ${JSON.stringify(name)}: ${exactJson.stringify(value)}`;
+          before = ',';
+        }
       }
     }
     yield before === '{' ? '{}\n' : '\n}\n';
@@ -38,25 +37,10 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
   }
 }
 
-function memberOf(key: string, value: unknown): string {
-  return value instanceof Uint8Array
-    ? `${JSON.stringify(key + bytesSuffix)}: "${toBase64(value)}"`
-    : `${JSON.stringify(key)}: ${exactJson.stringify(value)}`;
-}
-
-/** All items of one revision. */
-export async function* classifiedItems(
-  client: RaftdbClient,
-  prefix: string,
-): AsyncGenerator<readonly [item: Item, lifetime: Lifetime], void> {
-  const first = await client.page(prefix, { level: 'consistent' });
-  if (first.next === null) {
-    yield* first.items.map((item) => [item, lifetimeOf(item)] as const);
-    return;
-  }
-  const expiring = new ExpiringKeys(client, prefix);
-  await expiring.scan();
-  for await (const item of client.list(prefix, { level: 'consistent' })) {
-    yield [item, await expiring.classify(item)];
-  }
+/** The keys of one revision. Those that had a lease or a TTL then are marked, and bytes stay in base64. */
+function markedPages(client: RaftdbClient, prefix: string): AsyncGenerator<MarkedPage, void> {
+  return allPages(systemRuntime, ({ signal, ...position }) => {
+    const query = queryOf({ prefix, ...position, level: 'consistent', markExpiring: true });
+    return client.request<MarkedPage>('GET', `/key${query}`, { signal });
+  });
 }

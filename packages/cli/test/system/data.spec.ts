@@ -10,8 +10,7 @@ import { inJobs } from '../../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { RaftdbClient } from '../../../client/src/index.js';
-import type { Item } from '../../../client/src/index.js';
-import { classifiedItems } from '../../src/import-export/export.js';
+import type { Page } from '../../../client/src/index.js';
 import { exportOf, keysWithJson } from '../support/json-texts.js';
 import { endOf, program, startIn, withServer } from '../../../../test/support/raftctl.js';
 import type { Environment, Run } from '../../../../test/support/raftctl.js';
@@ -119,48 +118,46 @@ it('exports no expiring key on any page', async () => {
 });
 
 it('exports one revision while keys come and go', async () => {
-  await client.putMany([...numbered(1000), ['z/old', 1]]);
-  await client.put('z/old-ttl', 1, { ttl: '1h' });
-  class BusyClient extends RaftdbClient {
-    override async *list<Value>(prefix?: string): AsyncGenerator<Item<Value>, void> {
-      await client.put('z/new', 1);
-      const { revision } = await client.putMany({ 'z/new-ttl': 1, 'z/old-by-now': 1 }, { ttl: '1h' });
-      await client.deletePrefix('z/old', { literal: true });
-      yield* client.list<Value>(prefix, { revision });
-    }
-  }
-  const busy = new BusyClient(cluster.node('node01').url);
-  const exported: string[] = [];
-  for await (const [{ key }, lifetime] of classifiedItems(busy, '')) {
-    exported.push(...(lifetime === 'permanent' ? [key] : []));
-  }
-  await busy.close();
-  expect(exported.slice(1000)).toEqual(['z/new', 'z/old']);
+  await client.putMany([...numbered(1000), ['z/old', 1], ['z/ttl-by-now', 1]]);
+  await client.putMany({ 'z/old-ttl': 1, 'z/permanent-by-now': 1 }, { ttl: '1h' });
+  const { out, errors } = await exportDuring(async () => {
+    await client.putMany({ 'z/new': 2, 'z/permanent-by-now': 2 });
+    await client.putMany({ 'z/new-ttl': 2, 'z/ttl-by-now': 2 }, { ttl: '1h' });
+    await client.deletePrefix('z/old', { literal: true });
+  });
+  expect(Object.entries(JSON.parse(out) as object).slice(1000)).toEqual([
+    ['z/old', 1],
+    ['z/ttl-by-now', 1],
+  ]);
+  expect(errors).toBe('Skipped 2 keys with a lease or TTL.\n');
 });
 
-it('drops no permanent key in silence while keys are written and deleted', async () => {
-  await client.putMany(numbered(5001));
-  // By the number of the request that they follow: a first page, two pages of the scan, then the listing.
-  const writes = new Map<number, () => Promise<unknown>>([
-    [2, () => client.put('z/scanned', 1)],
-    [3, () => client.put('z/unseen', 1)],
-    [4, () => client.deletePrefix('z/')],
-  ]);
-  let requests = 0;
+it('drops no permanent key while keys are written and deleted', async () => {
+  await client.putMany([...numbered(5001), ['z/key', 0]]);
+  const { out, errors } = await exportDuring((page) =>
+    page % 2 === 0 ? client.put('z/key', page) : client.deletePrefix('z/'),
+  );
+  expect([Object.entries(JSON.parse(out) as object), errors]).toEqual([[...numbered(5001), ['z/key', 0]], '']);
+});
+
+/** Runs an export, and `write` between each page and the next. */
+async function exportDuring(write: (page: number) => Promise<unknown>): Promise<Run> {
+  let pages = 0;
   const forward = async (path = ''): Promise<string> => {
-    const page = await client.request('GET', path);
-    requests += 1;
-    await writes.get(requests)?.();
+    const page = await client.request<Page>('GET', path);
+    pages += 1;
+    await (page.next === null ? null : write(pages));
     return JSON.stringify(page);
   };
+  let run: Run = { code: null, out: '', errors: '' };
   await withServer(
     (request, response) => void forward(request.url).then((page) => response.end(page)),
     async (endpoint) => {
-      const { out, errors } = await raftctl(['export', '--endpoints', endpoint]);
-      expect([out.includes('z/scanned'), errors]).toEqual([true, expect.stringMatching(/^Skipped "z\/unseen".*\n$/)]);
+      run = await raftctl(['export', '--endpoints', endpoint]);
     },
   );
-});
+  return run;
+}
 
 it('accepts an empty token file where no token is required', async () => {
   writeFileSync(join(folder, 'no-token'), '\n');
