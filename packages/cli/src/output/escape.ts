@@ -2,7 +2,8 @@ const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r
 
 /** Escapes all control characters, so that the text stays on its line and cannot control a terminal. */
 export function inLine(text: string): string {
-  return text.replace(/\p{Cc}/gu, escaped);
+  // A replacement by a function is slow even if nothing matches.
+  return /\p{Cc}/u.test(text) ? text.replace(/\p{Cc}/gu, escaped) : text;
 }
 
 /** As {@link inLine}, but keeps tabs and line breaks, and also escapes what would change the direction of the text after it. */

@@ -68,7 +68,18 @@ async function* tableBlocks<Item>(
     }
     const added = [rowOf(item), ...(rowsBelow?.(item) ?? [])];
     rows.push(...added);
-    characters += added.join().length;
+    characters += lengthOf(added);
   }
   yield await block();
+}
+
+/** The characters of the cells, with one between each two. */
+function lengthOf(rows: readonly Row[]): number {
+  let length = -1;
+  for (const row of rows) {
+    for (const cell of row) {
+      length += String(cell ?? '').length + 1;
+    }
+  }
+  return length;
 }

@@ -61,9 +61,10 @@ export function seconds(ms: number): string {
 
 /** A value in a table: whole in a pipe, and cut short on a terminal. */
 export function shortened(text: string): string {
+  if (!process.stdout.isTTY) {
+    return text;
+  }
   // A character takes up to two code units.
   const characters = Array.from(text.slice(0, 2 * shownCharactersMax + 1));
-  return process.stdout.isTTY && characters.length > shownCharactersMax
-    ? `${characters.slice(0, shownCharactersMax - 1).join('')}…`
-    : text;
+  return characters.length > shownCharactersMax ? `${characters.slice(0, shownCharactersMax - 1).join('')}…` : text;
 }
