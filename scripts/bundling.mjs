@@ -1,4 +1,5 @@
-/** What each bundle with Nest in it needs of esbuild. */
+/** What the bundles need of their bundlers: those with Nest in them of esbuild, and raftctl of Rolldown. */
+import { isBuiltin } from 'node:module';
 
 /** The `dependencies` that dist/ loads from node_modules. All others are bundled. */
 export const unbundled = [
@@ -54,4 +55,53 @@ function named(code) {
   return code
     .replace(NAMING.ofAny, 'var __name = (target) => target;')
     .replace(NAMING.ofClass, 'Object.defineProperty(this, "name", { value: $1, configurable: true })');
+}
+
+/** Modules of Node that few runs use. Loading `tls`, as `https` does, starts a thread that parses all CA certificates. */
+const loadedOnUse = [
+  'child_process',
+  'crypto',
+  'dns',
+  'fs/promises',
+  'https',
+  'stream/promises',
+  'timers/promises',
+  'tls',
+  'zlib',
+];
+
+/**
+ * A plugin for Rolldown that loads only as much of Node as a run uses.
+ *
+ * An `import` of a built-in module reads all its exports, also the lazy ones: that of `node:http` loads undici and HTTP/2 for the
+ * export `WebSocket`. A bundle reads the exports of a CommonJS module where they are used, so one stands in for each built-in module.
+ */
+export const lazyBuiltins = {
+  name: 'lazy-builtins',
+  // Rolldown's own helpers, whose id starts with NUL, run before any CommonJS module can.
+  resolveId: (id, importer = '') =>
+    isBuiltin(id) && !importer.startsWith('\0') ? `\0builtin:${id.replace(/^node:/, '')}` : null,
+  load(id) {
+    const name = /^\0builtin:(.*)/.exec(id)?.[1];
+    return name === undefined ? null : standInFor(name);
+  },
+};
+
+function standInFor(name) {
+  const builtin = `process.getBuiltinModule('node:${name}')`;
+  if (!loadedOnUse.includes(name)) {
+    return `module.exports = ${builtin};`;
+  }
+  // The bundle reads `__esModule` and lists the own properties at once, but leaves the prototype alone.
+  const onUse = `
+    const get = (_, name) => (name === '__esModule' ? undefined : ${builtin}[name]);
+    module.exports = Object.create(new Proxy({}, { get }));`;
+  // The client extends this class when it is loaded, and only an instance needs the real one.
+  const agent = `
+    function Agent(...args) {
+      Object.setPrototypeOf(Agent.prototype, ${builtin}.Agent.prototype);
+      return Reflect.construct(${builtin}.Agent, args, new.target);
+    }
+    module.exports.Agent = Agent;`;
+  return name === 'https' ? onUse + agent : onUse;
 }

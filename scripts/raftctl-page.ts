@@ -1,7 +1,7 @@
 import { format, resolveConfig } from 'prettier';
 import { makeProgram } from '../packages/cli/src/program.js';
 
-type Command = ReturnType<typeof makeProgram>;
+type Command = Awaited<ReturnType<typeof makeProgram>>;
 
 /** The width of the texts in packages/cli/src/help. It replaces that of the terminal, so that every machine makes the same page. */
 const columns = 100;
@@ -17,7 +17,7 @@ export async function raftctlPage(): Promise<string> {
     'cluster, file formats and exit codes.',
     '',
     // The help does not show the version.
-    ...sections(makeProgram('0.0.0'), []),
+    ...sections(await makeProgram('0.0.0'), []),
   ].join('\n');
   return format(text, { ...(await resolveConfig(import.meta.url)), parser: 'markdown' });
 }

@@ -1,23 +1,5 @@
 import { Command, Option } from 'commander';
-import { addBackupCommands } from './commands/backup.js';
-import { addConfigCommands } from './commands/config.js';
-import { addCopyCommands } from './commands/copy.js';
-import { addJobCommands } from './commands/jobs.js';
-import { addKeyCommands } from './commands/keys.js';
-import { addLeaseCommands } from './commands/lease.js';
-import { addLeaderCommands } from './commands/leader.js';
-import { addLockCommands } from './commands/lock.js';
-import { addLockListCommand } from './commands/locks.js';
-import { addMemberCommands } from './commands/members.js';
-import { addMoveCommands } from './commands/move.js';
-import { addProxyCommand } from './commands/proxy.js';
-import { addRolloutCommand } from './commands/rollout.js';
-import { addSchemaCommands } from './commands/schema.js';
-import { addStatusCommands } from './commands/status.js';
-import { addTokenCommands } from './commands/token.js';
-import { addUsageCommands } from './commands/usage.js';
-import { addWatchCommands } from './commands/watch.js';
-import { addCompletion } from './completion.js';
+import { commandSets } from './command-sets.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { redactUsageError } from './redaction.js';
 import { putSeparatorBefore } from './separator.js';
@@ -32,9 +14,28 @@ with a profile in ~/.config/raftctl/profiles.json.
 Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6 write outcome
 unknown or partial.`;
 
-/** @param version - Of this program. */
-export function makeProgram(version: string): Command {
-  const program = new Command('raftctl')
+/**
+ * @param version - Of this program.
+ * @param args - What it will parse. If they name a command, the other sets of commands are left out.
+ * @throws CommanderError if the global options already end the run, as `--version` does.
+ */
+export async function makeProgram(version: string, args: readonly string[] = []): Promise<Command> {
+  const program = withoutCommands(version);
+  explainErrors(program);
+  const [word = ''] = program.parseOptions([...args]).operands;
+  const named = commandSets.find(({ names }) => names.includes(word));
+  for (const { group, load } of named === undefined ? commandSets : [named]) {
+    (await load())(program.commandsGroup(group));
+  }
+  program.helpCommand(true);
+  program.commands.forEach((each) => {
+    explainErrors(each, `raftctl ${each.name()}`);
+  });
+  return program;
+}
+
+function withoutCommands(version: string): Command {
+  return new Command('raftctl')
     .description('The command-line client for raftdb.')
     .on('option:version', refuseGroupedVersion)
     .version(version, '-V, --version')
@@ -50,35 +51,6 @@ export function makeProgram(version: string): Command {
     .addHelpText('after', notes)
     .configureHelp({ showGlobalOptions: false })
     .exitOverride();
-  program.commandsGroup('Keys:');
-  addKeyCommands(program);
-  addCopyCommands(program);
-  addWatchCommands(program);
-  program.commandsGroup('Configuration:');
-  addConfigCommands(program);
-  addSchemaCommands(program);
-  program.commandsGroup('Locks and jobs:');
-  addLockCommands(program);
-  addLockListCommand(program);
-  addLeaseCommands(program);
-  addJobCommands(program);
-  program.commandsGroup('Other languages:');
-  addProxyCommand(program);
-  program.commandsGroup('Cluster:');
-  addStatusCommands(program);
-  addMemberCommands(program);
-  addLeaderCommands(program);
-  addRolloutCommand(program);
-  addTokenCommands(program);
-  addUsageCommands(program);
-  program.commandsGroup('Data:');
-  addBackupCommands(program);
-  addMoveCommands(program);
-  program.commandsGroup('Shell:');
-  addCompletion(program);
-  program.helpCommand(true);
-  explainErrors(program);
-  return program;
 }
 
 /** Commander reads a value such as `-Vx7` as `-V -x7`, and would exit with 0 without storing it. */

@@ -25,7 +25,9 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
   readonly version: string;
 };
 try {
-  await makeProgram(version).parseAsync(resolveAliases(process.argv.slice(2)), { from: 'user' });
+  const args = resolveAliases(process.argv.slice(2));
+  const program = await makeProgram(version, args);
+  await program.parseAsync(args, { from: 'user' });
 } catch (error) {
   if (error instanceof CommanderError) {
     // It has said what is wrong.

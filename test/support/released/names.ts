@@ -12,7 +12,7 @@ export async function publicNames(): Promise<string[]> {
   const { output: help } = await raftd(['--help', 'all']);
   const names = [
     ...[...flagsIn(help), ...(help.match(/RAFTDB_[A-Z_]+/g) ?? [])].map((name) => `raftd ${name}`),
-    ...raftctlFlags(makeProgram('0.0.0'), []),
+    ...raftctlFlags(await makeProgram('0.0.0'), []),
     ...entryPoints.flatMap((entry) => exportsOf(entry).map((name) => `${entry} ${name}`)),
     ...pathsOf(parse(readFileSync('helm/values.yaml', 'utf8')), 'values'),
   ];
@@ -24,7 +24,7 @@ function flagsIn(help: string): string[] {
 }
 
 /** Every command has `--help`, so this also lists the commands and their aliases. */
-function raftctlFlags(command: ReturnType<typeof makeProgram>, path: readonly string[]): string[] {
+function raftctlFlags(command: Awaited<ReturnType<typeof makeProgram>>, path: readonly string[]): string[] {
   return [
     ...flagsIn(command.helpInformation()).map((flag) => `raftctl ${path.join(' ')} ${flag}`),
     ...command.commands.flatMap((child) =>
