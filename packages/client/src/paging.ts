@@ -32,14 +32,23 @@ export async function* allPages<Listed extends Pick<Page, 'next' | 'revision'>>(
     while (following !== null) {
       const page = await following;
       following = readAfter(page);
-      following?.catch(() => undefined);
-      // A request leaves at the end of the turn, which a caller that only computes would put off until it needs the response.
-      await new Promise<void>((resolve) => {
-        runtime.afterTurn(resolve);
-      });
+      await untilSent(following, runtime);
       yield page;
     }
   } finally {
     scope.end();
   }
+}
+
+/**
+ * A request leaves at the end of the turn, which a caller that only computes would put off until it needs the response. Under the fake
+ * timers of a test no turn ends, so the response ends the wait too.
+ */
+function untilSent(request: Promise<unknown> | null, runtime: Runtime): Promise<unknown> {
+  return Promise.race([
+    Promise.allSettled([request]),
+    new Promise<void>((resolve) => {
+      runtime.afterTurn(resolve);
+    }),
+  ]);
 }

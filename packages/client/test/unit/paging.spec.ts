@@ -51,3 +51,9 @@ it('keeps the error of a page until the caller asks for that page', async () => 
   expect((await pages.next()).value).toEqual({ next: '2', revision: 7 });
   await expect(pages.next()).rejects.toThrow('gone');
 });
+
+it('lists all pages under fake timers, where no turn ends', async () => {
+  const nexts = ['1', '2', null];
+  const read = () => Promise.resolve({ next: nexts.shift() ?? null, revision: 7 });
+  expect(await Array.fromAsync(allPages({ ...systemRuntime, afterTurn: () => undefined }, read))).toHaveLength(3);
+});
