@@ -93,15 +93,7 @@ function standInFor(name) {
     return `module.exports = ${builtin};`;
   }
   // The bundle reads `__esModule` and lists the own properties at once, but leaves the prototype alone.
-  const onUse = `
+  return `
     const get = (_, name) => (name === '__esModule' ? undefined : ${builtin}[name]);
     module.exports = Object.create(new Proxy({}, { get }));`;
-  // The client extends this class when it is loaded, and only an instance needs the real one.
-  const agent = `
-    function Agent(...args) {
-      Object.setPrototypeOf(Agent.prototype, ${builtin}.Agent.prototype);
-      return Reflect.construct(${builtin}.Agent, args, new.target);
-    }
-    module.exports.Agent = Agent;`;
-  return name === 'https' ? onUse + agent : onUse;
 }

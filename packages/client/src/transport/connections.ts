@@ -8,7 +8,8 @@ import type { SecureContext } from 'node:tls';
 import { socketLookup } from '../../../../src/shared/io/name-resolver.js';
 import { keyPairIn, trustAnchorsIn } from '../../../../src/shared/io/pem.js';
 import { AddressOrder } from './address-order.js';
-import { TcpAgent, TlsAgent } from './resettable-agents.js';
+import { newTlsAgent, TcpAgent } from './resettable-agents.js';
+import type { TlsAgent } from './resettable-agents.js';
 import type { ScopedRequest, TlsOptions } from './transport.js';
 
 /** A request reuses only the connections of its group. */
@@ -30,7 +31,7 @@ export class Connections {
   private readonly order = new AddressOrder();
   /** Whether the latest new connection was refused or closed at once, as at a node's limit. */
   private isRefusing = false;
-  private readonly agent: HttpAgent;
+  private readonly agent: HttpAgent | TlsAgent;
   private readonly address: Readonly<Record<'authority' | 'host' | 'port' | 'prefix', string>>;
   /** The open requests of the group `renewals`. The agent's own list lacks the TLS connections that are still being opened. */
   private readonly renewalRequests = new Set<ClientRequest>();
@@ -43,7 +44,7 @@ export class Connections {
     const lookup = socketLookup((addresses) => this.order.next(addresses));
     this.agent =
       protocol === 'https:'
-        ? new TlsAgent({ keepAlive: true, lookup, secureContext: secureContextOf(tls) })
+        ? newTlsAgent({ keepAlive: true, lookup, secureContext: secureContextOf(tls) })
         : httpAgent(connect, lookup);
     // An agent pools its connections by this name.
     this.agent.getName = (options?: GroupedOptions): Group => options?.group ?? 'shared';
@@ -63,7 +64,7 @@ export class Connections {
     }
     const group = this.groupFor(purpose);
     const options: GroupedOptions = { method, host, port, path: prefix + path, headers, agent, group };
-    const isTls = agent instanceof TlsAgent;
+    const isTls = 'takeDialing' in agent;
     const request = isTls ? httpsRequest(options) : httpRequest(options);
     if (group === 'renewals') {
       const forget = (): boolean => this.renewalRequests.delete(request);

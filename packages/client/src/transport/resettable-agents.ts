@@ -1,6 +1,6 @@
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import type { RequestOptions } from 'node:https';
+import type { AgentOptions, RequestOptions } from 'node:https';
 import { connect } from 'node:net';
 import type { NetConnectOpts, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -29,40 +29,48 @@ export class TcpAgent extends HttpAgent {
 }
 
 /** Opens the TCP socket itself, because a TLS socket can neither be reset nor reveal the one below it. */
-export class TlsAgent extends HttpsAgent {
-  private dialing: Socket | null = null;
-
+export interface TlsAgent extends HttpsAgent {
   /** The socket that was opened for the request just made, if any. While it connects, only destroying it with an error ends the request. */
-  takeDialing(): Socket | null {
-    const { dialing } = this;
-    this.dialing = null;
-    return dialing;
-  }
+  takeDialing(): Socket | null;
+}
 
-  /** TLS starts only once TCP is connected: a socket replaces its handle for each address that it tries, and TLS would keep the first. */
-  override createConnection(
-    options: RequestOptions,
-    done: (error: Error | null, connection: Duplex) => void,
-  ): Duplex | undefined {
-    // The agent of an interceptor, such as nock or msw, wraps this one and needs the connection at once.
-    if (options.agent !== this) {
-      return keepErrorListener(super.createConnection(options) as Socket);
+/** The class is defined on use, so that raftctl loads TLS only if it needs it. */
+export function newTlsAgent(agentOptions?: AgentOptions): TlsAgent {
+  class Agent extends HttpsAgent {
+    private dialing: Socket | null = null;
+
+    takeDialing(): Socket | null {
+      const { dialing } = this;
+      this.dialing = null;
+      return dialing;
     }
-    const tcp = connect(options as NetConnectOpts);
-    const fail = done as (error: Error) => void;
-    this.dialing = tcp;
-    tcp.once('error', fail).once('connect', () => {
-      try {
-        // The base class resumes sessions, sends the server name and verifies the certificate.
-        const secure = super.createConnection({ ...options, socket: tcp } as RequestOptions) as Socket;
-        expectHandshake(secure);
-        done(null, adopt({ connection: secure, tcp: tcp.off('error', fail) }));
-      } catch (error) {
-        tcp.destroy(new NotSentError(error, true));
+
+    /** TLS starts only once TCP is connected: a socket replaces its handle for each address that it tries, and TLS would keep the first. */
+    override createConnection(
+      options: RequestOptions,
+      done: (error: Error | null, connection: Duplex) => void,
+    ): Duplex | undefined {
+      // The agent of an interceptor, such as nock or msw, wraps this one and needs the connection at once.
+      if (options.agent !== this) {
+        return keepErrorListener(super.createConnection(options) as Socket);
       }
-    });
-    return undefined;
+      const tcp = connect(options as NetConnectOpts);
+      const fail = done as (error: Error) => void;
+      this.dialing = tcp;
+      tcp.once('error', fail).once('connect', () => {
+        try {
+          // The base class resumes sessions, sends the server name and verifies the certificate.
+          const secure = super.createConnection({ ...options, socket: tcp } as RequestOptions) as Socket;
+          expectHandshake(secure);
+          done(null, adopt({ connection: secure, tcp: tcp.off('error', fail) }));
+        } catch (error) {
+          tcp.destroy(new NotSentError(error, true));
+        }
+      });
+      return undefined;
+    }
   }
+  return new Agent(agentOptions);
 }
 
 /**

@@ -7,7 +7,7 @@ import tls from 'node:tls';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
 import { NodeTransport } from '../../src/transport/node-transport.js';
-import { TlsAgent } from '../../src/transport/resettable-agents.js';
+import { newTlsAgent } from '../../src/transport/resettable-agents.js';
 import type { ScopedRequest } from '../../src/transport/transport.js';
 
 const emptyResponse = 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n';
@@ -236,7 +236,7 @@ it('TLS reaches the second address of a name, sends the name, and resumes its se
 
 it('an agent that wraps the TLS agent gets its connection at once, as nock and msw need it', async () => {
   await listen('https');
-  const inner = new TlsAgent();
+  const inner = newTlsAgent();
   const agent = new https.Agent({ ca });
   agent.createConnection = (options) => (inner.createConnection(options, jest.fn()) as Socket).setNoDelay();
   const responded = once(https.get(base, { agent }), 'response');
@@ -246,7 +246,7 @@ it('an agent that wraps the TLS agent gets its connection at once, as nock and m
 
 it('that connection throws no error after the wrapping agent has removed its listeners', async () => {
   await listen('https');
-  const socket = new TlsAgent().createConnection({ host: base.hostname, port: base.port }, jest.fn());
+  const socket = newTlsAgent().createConnection({ host: base.hostname, port: base.port }, jest.fn());
   expect(socket?.removeAllListeners().destroy().emit('error', new Error('write ECANCELED'))).toBe(true);
 });
 

@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { Worker } from 'node:worker_threads';
 import { expect, it, jest } from '@jest/globals';
 import { issueCertificate, makeAuthority } from '../../../../src/platform/tls/issue-certificates.js';
-import { TlsAgent } from '../../src/transport/resettable-agents.js';
+import { newTlsAgent } from '../../src/transport/resettable-agents.js';
 
 /** Wakes the main thread once it has sent its part of the handshake, which it does in the turn in which it has chosen its keys. */
 const serverProgram = `
@@ -24,7 +24,7 @@ it('a new connection works although the server responds to the handshake before 
   const replied = new Int32Array(new SharedArrayBuffer(4));
   const server = new Worker(serverProgram, { eval: true, workerData: { cert, key, replied } });
   const [port] = (await once(server, 'message')) as [number];
-  const agent = new TlsAgent({ ca: authority.cert });
+  const agent = newTlsAgent({ ca: authority.cert });
   const spy = jest.spyOn(Agent.prototype, 'createConnection').mockImplementation((...args) => {
     spy.mockRestore();
     const socket = Agent.prototype.createConnection.apply(agent, args);
