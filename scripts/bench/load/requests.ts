@@ -64,10 +64,10 @@ function etcdRequest(path: string, body: object): BenchRequest {
   return { method: 'POST', path, body: JSON.stringify(body) };
 }
 
-function etcdPut(key: string, value: string): { key: string; value: string } {
+export function etcdPut(key: string, value: string): { key: string; value: string } {
   return { key: base64(key), value: base64(value) };
 }
 
-function base64(text: string): string {
+export function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }

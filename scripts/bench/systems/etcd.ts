@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,13 +28,18 @@ interface Placement {
   readonly launchers?: readonly (readonly string[])[];
 }
 
+export interface EtcdCluster extends System {
+  /** Shuts a follower down gracefully. `start` launches it again, and does not wait for it. */
+  stopFollower(): Promise<{ readonly url: string; start(): void }>;
+}
+
 /**
  * Three empty members of etcd with the timeouts of raftdb, used through their JSON gateway.
  *
  * @returns Null where etcd is not on the PATH.
  * @throws Error when they do not come up.
  */
-export async function startEtcd(placement: Placement = {}): Promise<System | null> {
+export async function startEtcd(placement: Placement = {}): Promise<EtcdCluster | null> {
   const version = etcdVersion();
   if (version === null) {
     return null;
@@ -52,15 +58,23 @@ export async function startEtcd(placement: Placement = {}): Promise<System | nul
       const leader = await leaderAmong(members);
       return [leader, ...members.filter((member) => member !== leader)].map(({ clientUrl }) => clientUrl);
     },
-    pids: children.flatMap(({ pid }) => pid ?? []),
+    get pids() {
+      return children.flatMap(({ pid }) => pid ?? []);
+    },
+    async stopFollower() {
+      const place = (members.indexOf(await leaderAmong(members)) + 1) % NODE_COUNT;
+      const [member, child] = [members[place], children[place]];
+      assert.ok(member !== undefined && child !== undefined);
+      await end(child, 'SIGTERM');
+      return {
+        url: member.clientUrl,
+        start() {
+          children[place] = startMember(member, members, folder);
+        },
+      };
+    },
     async stop() {
-      await Promise.all(
-        children.map(async (child) => {
-          const ended = once(child, 'exit');
-          child.kill('SIGKILL');
-          await ended;
-        }),
-      );
+      await Promise.all(children.map((child) => end(child, 'SIGKILL')));
     },
   };
 }
@@ -110,6 +124,12 @@ function startMember(
     }
   });
   return child;
+}
+
+async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  if (child.kill(signal)) {
+    await once(child, 'exit');
+  }
 }
 
 /** Waits until all members answer and one of them leads. */
