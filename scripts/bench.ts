@@ -18,6 +18,7 @@ import { snapshot } from './bench/snapshot.js';
 import { telemetry } from './bench/telemetry.js';
 import { upgrade } from './bench/upgrade.js';
 import { webConsole } from './bench/web-console.js';
+import { wide } from './bench/wide.js';
 import { stopAsked } from '../test/support/cluster/stop-asked.js';
 
 const HELP = `npm run bench -- COMMAND [FLAGS]
@@ -29,6 +30,9 @@ Flags are shown with their defaults.
              --only write64,write256,read64,gets256,puts1,puts64,puts256 (also bulk16) --rounds 6 --seconds 10 --warm-up 6
              --node PROGRAM runs nodes and clients with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
              --postgres gives the nodes of each build a Postgres server, whose processor time is not counted
+  wide       every feature through REST, the client, raftctl and the proxy, beside etcd, with the worst ratios first; exits 1 after a wrong result
+             needs etcd and etcdctl; --seed 1 varies the inputs; --from FOLDER adds that build; --list prints the names of the rows
+             --only PATTERN selects rows by a regular expression; --repeat 1 (3 with --only) multiplies the turns and the warm-up
   cost       CPU time and allocations per call, beside the builds in --from FOLDER,FOLDER; shows about 3 %; needs Linux and taskset
              --only puts1,gets1,puts64,gets256 (also puts256,locks1) --seconds 20 --warm-up 20 (both per workload); --node PROGRAM
              --encrypted gives this build a key, and --limits 0 that many limits of prefixes
@@ -76,6 +80,7 @@ Flags are shown with their defaults.
 
 const commands: Readonly<Record<string, Command>> = {
   compare,
+  wide,
   cost,
   lone,
   memory,
