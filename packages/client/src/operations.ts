@@ -47,6 +47,7 @@ export function getOperation({ key, options, format }: Read, form: 'value' | 'it
   }
   return {
     level: options.level ?? 'consistent',
+    isExact: format === exactJson,
     toJson: () => `{"op":"get","key":${JSON.stringify(key)}}`,
     bodyOf: form === 'item' ? itemOf : valueOf,
   };

@@ -248,9 +248,7 @@ export class Reader extends Writer {
     if (!survivesInPath(key)) {
       return read('/key/', { key, meta: true });
     }
-    // A batch is parsed in the client's format.
-    const operation = format === this.requester.format ? getOperation({ key, options, format }, 'item') : undefined;
-    return read(pathOf(key), { meta: true }, operation);
+    return read(pathOf(key), { meta: true }, getOperation({ key, options, format }, 'item'));
   }
 
   protected read<Body>(path: string, options: ReadOptions): Promise<Body> {

@@ -9,7 +9,7 @@ import { patienceMs } from '../../../../test/support/eventually.js';
 import { bearer, TokenNode } from '../../../../test/support/http/token-node.js';
 import { freePorts, listenOnLoopback } from '../../../../test/support/ports.js';
 import { Forwarder } from '../../../client/src/forwarding/forwarder.js';
-import { exactJson, RaftdbClient } from '../../../client/src/index.js';
+import { RaftdbClient } from '../../../client/src/index.js';
 import type { ClientOptions } from '../../../client/src/index.js';
 import { proxyLimits, ProxyServer } from '../../src/proxy/proxy-server.js';
 import type { ProxyLimits } from '../../src/proxy/proxy-server.js';
@@ -121,7 +121,7 @@ export class ProxiedNode {
       endpoints,
       token: node.root,
       timeoutMs: patienceMs,
-      json: exactJson,
+
       ...options,
     });
     const forwarder = new Forwarder(client);

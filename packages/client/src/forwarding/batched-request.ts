@@ -28,13 +28,17 @@ export function operationOf(exchange: Exchange): Operation | undefined {
     return undefined;
   }
   const [{ level, toJson }, respond] = found;
-  return { level, toJson, needsOwnRefusal: true, bodyOf: (result) => respond(result, exchange.successHeaders()) };
+  return {
+    level,
+    toJson,
+    isExact: level !== null,
+    needsOwnRefusal: true,
+    bodyOf: (result) => respond(result, exchange.successHeaders()),
+  };
 }
 
-function isPlain({ call, requester }: Exchange): boolean {
+function isPlain({ call }: Exchange): boolean {
   return (
-    // Any other format would rewrite the values.
-    requester.format === exactJson &&
     call.idempotencyKey === undefined &&
     Object.entries(call.headers).every(([name, value]) => name === 'content-type' && plainType.test(value))
   );

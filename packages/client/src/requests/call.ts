@@ -75,6 +75,8 @@ export interface WriteTargets {
 export interface Operation {
   /** The read level; null for a write. */
   readonly level: string | null;
+  /** A read whose value is parsed by `exactJson`, whatever the client's format is. */
+  readonly isExact?: boolean;
   /** The caller passes a node's refusal on as it is, so a refused operation is repeated as a request of its own. */
   readonly needsOwnRefusal?: boolean;
   /** Null if a batch cannot express this call, or if its value is too long to be worth encoding. */

@@ -67,6 +67,18 @@ test('a lone call leaves before it returns, and calls one after the other never 
   expect(sent.map(({ method, path }) => `${method} ${path}`)).toEqual(['PUT /key/a', 'GET /key/a', 'DELETE /key/a']);
 });
 
+test('concurrent raw reads share batches that keep the stored text, apart from those of parsed reads', async () => {
+  connect();
+  const exact = new RaftdbClient({ ...server.options(), json: exactJson });
+  await Promise.all(keys(50).map((key) => exact.put(key, rawJson('[ 1.0 ]'))));
+  await exact.close();
+  const reads = await Promise.all(keys(50).map((key) => Promise.all([client.getRaw(key), client.get(key)])));
+  expect(reads.map(([raw, parsed]) => [new TextDecoder().decode(raw), parsed])).toEqual(
+    keys(50).map(() => ['[ 1.0 ]', [1]]),
+  );
+  expect(sent.length).toBeLessThan(10);
+});
+
 test('a thousand concurrent calls take few requests, and each has its own result', async () => {
   connect();
   const written = await putAll(1000);

@@ -1,6 +1,7 @@
 import { batchOperationsMax } from '../../../../../src/shared/protocol/batches.js';
 import type { BatchResult } from '../../../../../src/shared/protocol/batches.js';
 import { hasCode, RaftdbError } from '../../errors.js';
+import { exactJson } from '../../exact-json.js';
 import { queryOf } from '../../keys.js';
 import { Scope } from '../../lifetime/scope.js';
 import { parseWithBytes } from '../../values/wire-form.js';
@@ -33,7 +34,7 @@ interface BatchOptions {
   readonly support: BatchSupport;
   /** Null unless the calls have waited for earlier writes. */
   readonly size: QueuedBatchSize | null;
-  /** All calls have its timeout and its cluster id, and a signal if it has one. */
+  /** All calls have its format, its timeout and its cluster id, and a signal if it has one. */
   readonly first: Call;
   /** The read level; null for writes. */
   readonly level: string | null;
@@ -223,8 +224,9 @@ export class Batch {
   }
 
   private parse(text: string): unknown {
-    const { channel, level } = this.options;
-    const results = resultsIn(level === null ? JSON.parse(text) : parseWithBytes(text, channel.json));
+    const { channel, first, level } = this.options;
+    const format = first.operation?.isExact === true ? exactJson : channel.json;
+    const results = resultsIn(level === null ? JSON.parse(text) : parseWithBytes(text, format));
     if (results?.length !== this.calls.length) {
       throw new Error('it has no result for each operation');
     }

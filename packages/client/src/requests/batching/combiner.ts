@@ -126,10 +126,11 @@ export class Combiner implements Outlet {
 function groupKey({ method, operation, timeoutMs, hasWaited, signal, headers }: Call): string {
   const kind = operation?.level ?? (hasWaited === true ? 'queued' : method);
   const clusterId = headers?.[clusterIdHeader];
+  const isExact = operation?.isExact === true;
   // A constant needs neither joining nor hashing.
-  return (timeoutMs ?? signal ?? clusterId) === undefined
+  return (timeoutMs ?? signal ?? clusterId) === undefined && !isExact
     ? kind
-    : `${kind} ${timeoutMs} ${signal === undefined} ${clusterId}`;
+    : `${kind} ${isExact} ${timeoutMs} ${signal === undefined} ${clusterId}`;
 }
 
 /** Null if the call cannot travel in a batch. */
