@@ -26,7 +26,7 @@ export function jobs(inputs: Inputs): Feature[] {
 
 function manualRun(prefix: string): Feature {
   return {
-    name: 'manual run of a job',
+    name: 'manual runs of a job in a row',
     pace: paces.call,
     ways: {
       async client(build) {
