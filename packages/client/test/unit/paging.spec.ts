@@ -55,5 +55,8 @@ it('keeps the error of a page until the caller asks for that page', async () => 
 it('lists all pages under fake timers, where no turn ends', async () => {
   const nexts = ['1', '2', null];
   const read = () => Promise.resolve({ next: nexts.shift() ?? null, revision: 7 });
-  expect(await Array.fromAsync(allPages({ ...systemRuntime, afterTurn: () => undefined }, read))).toHaveLength(3);
+  const pages = allPages({ ...systemRuntime, afterTurn: () => undefined }, read);
+  await pages.next();
+  await pages.next();
+  expect((await pages.next()).value).toEqual({ next: null, revision: 7 });
 });
