@@ -65,12 +65,18 @@ export async function installSecured(context: Context, values: object = {}): Pro
   await context.writer.check();
 }
 
+/** How the raftctl of the previous release grants all keys. */
+export const previousAllKeys = "--write ''";
+
 /** Starts the writer at a release with `secure`. */
-export async function connectSecurely({ shell, writer }: Pick<Context, 'shell' | 'writer'>): Promise<void> {
+export async function connectSecurely(
+  { shell, writer }: Pick<Context, 'shell' | 'writer'>,
+  allKeys = '--write-all',
+): Promise<void> {
   await writer.connect({
     endpoints: 'https://raftdb:8091',
     tls: { ca: await generatedCa(shell) },
-    token: await shell.run(`${raftctl} token create writer --write-all`),
+    token: await shell.run(`${raftctl} token create writer ${allKeys}`),
   });
 }
 

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
-import { connectSecurely, expectVoters, incarnationOf, installPrevious, raftctl, untilReady } from '../scenario.js';
+import {
+  connectSecurely,
+  expectVoters,
+  incarnationOf,
+  installPrevious,
+  previousAllKeys,
+  raftctl,
+  untilReady,
+} from '../scenario.js';
 import type { Context, Scenario } from '../scenario.js';
 import { apply, change, edit } from '../values.js';
 import { writeCertificate } from './security.js';
@@ -45,7 +53,7 @@ export const secureUpgrade: Scenario = {
     const { shell, steps } = context;
     edit(shell, secure);
     await installPrevious(context);
-    await connect(context);
+    await connect(context, previousAllKeys);
     const expectCredentialsKept = await remember(shell, credentials);
     await steps.planned('upgrade a secure release', async () => {
       const tokens = await tokenIds(shell);
@@ -97,9 +105,9 @@ async function expectCollisionsRefused(shell: Namespace): Promise<void> {
 }
 
 /** Creates the service accounts, and starts the writer with a CA and a token that it keeps to the end. */
-async function connect({ shell, writer }: Context): Promise<void> {
+async function connect({ shell, writer }: Context, allKeys?: string): Promise<void> {
   await shell.run('kubectl create serviceaccount shop', 'kubectl create serviceaccount former');
-  await connectSecurely({ shell, writer });
+  await connectSecurely({ shell, writer }, allKeys);
   await writer.check();
 }
 

@@ -10,6 +10,7 @@ import {
   expectImage,
   incarnationOf,
   installPrevious,
+  previousAllKeys,
   raftctl,
   writeSecuredValues,
 } from '../scenario.js';
@@ -25,7 +26,7 @@ export const sidecar: Scenario = {
     const { shell, steps, options, print, defer } = context;
     await writeSecuredValues(shell);
     await installPrevious(context, '--set secure=true');
-    await connectSecurely(context);
+    await connectSecurely(context, previousAllKeys);
     await follow(shell, '../guides/other-languages#Run the proxy as a sidecar');
     await shell.until('kubectl logs checkout --container app', /^20\d /);
     assert.equal(await shell.run(`${raftctl} get shop/checkout`), 'open');
