@@ -1,10 +1,12 @@
 import type { MarkedPage } from '../../../../src/shared/protocol/answers.js';
+import { hasCode } from '../../../client/src/errors.js';
 import { exactJson } from '../../../client/src/exact-json.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import { allPages } from '../../../client/src/paging.js';
 import { systemRuntime } from '../../../client/src/runtime.js';
 import type { Context } from '../command.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { writeAll } from '../output/listing.js';
 import { counted } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
@@ -41,6 +43,17 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
 function markedPages(client: RaftdbClient, prefix: string): AsyncGenerator<MarkedPage, void> {
   return allPages(systemRuntime, ({ signal, ...position }) => {
     const query = queryOf({ prefix, ...position, level: 'consistent', markExpiring: true });
-    return client.request<MarkedPage>('GET', `/key${query}`, { signal });
+    return client.request<MarkedPage>('GET', `/key${query}`, { signal }).catch(explainLostRevision);
   });
+}
+
+/** The node advises another revision, which an export cannot choose. */
+function explainLostRevision(error: unknown): never {
+  if (hasCode(error, 'REVISION_GONE')) {
+    throw new CommandFailure(
+      'The export is incomplete, because a key was erased meanwhile, or the history no longer reaches back to its start. Run it again, or use `raftctl backup`.',
+      exitCodes.refused,
+    );
+  }
+  throw error;
 }

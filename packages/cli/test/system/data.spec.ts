@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
@@ -140,18 +141,28 @@ it('drops no permanent key while keys are written and deleted', async () => {
   expect([Object.entries(JSON.parse(out) as object), errors]).toEqual([[...numbered(5001), ['z/key', 0]], '']);
 });
 
+it('says to export again if an erase overtakes the export', async () => {
+  await client.putMany([...numbered(1000), ['z/secret', 1]]);
+  const { code, errors } = await exportDuring(async () => {
+    await client.put('z/secret', 2);
+    await client.request('POST', '/erase/z/secret');
+  });
+  expect([code, errors]).toEqual([4, expect.stringMatching(/export is incomplete.* Run it again/)]);
+});
+
 /** Runs an export, and `write` between each page and the next. */
 async function exportDuring(write: (page: number) => Promise<unknown>): Promise<Run> {
   let pages = 0;
-  const forward = async (path = ''): Promise<string> => {
-    const page = await client.request<Page>('GET', path);
+  const forward = async (path: string, response: ServerResponse): Promise<void> => {
+    const fromNode = await fetch(cluster.node('node01').url + path);
+    const text = await fromNode.text();
     pages += 1;
-    await (page.next === null ? null : write(pages));
-    return JSON.stringify(page);
+    await (typeof (JSON.parse(text) as Page).next === 'string' ? write(pages) : null);
+    response.writeHead(fromNode.status).end(text);
   };
   let run: Run = { code: null, out: '', errors: '' };
   await withServer(
-    (request, response) => void forward(request.url).then((page) => response.end(page)),
+    (request, response) => void forward(request.url ?? '', response),
     async (endpoint) => {
       run = await raftctl(['export', '--endpoints', endpoint]);
     },
