@@ -22,6 +22,7 @@ type Owner = Pick<LogReach, 'instanceId' | 'clusterId'>;
 export class ReachFile {
   private descriptor: number | null = null;
   private readonly record = Buffer.alloc(recordBytes);
+  private readonly view = new DataView(this.record.buffer);
   private readonly fields = this.record.subarray(fieldAt.currentTerm);
   /** The one that {@link record} names. */
   private owner: Owner | null = null;
@@ -78,15 +79,15 @@ export class ReachFile {
   }
 
   private encode({ instanceId, clusterId, currentTerm, lastTerm, lastIndex, hasVoted }: LogReach): void {
-    const { record } = this;
+    const { record, view } = this;
     if (this.owner?.instanceId !== instanceId || this.owner.clusterId !== clusterId) {
       this.owner = { instanceId, clusterId };
       record.write(JSON.stringify(this.owner).padEnd(recordBytes), fieldAt.owner);
     }
-    record.writeDoubleLE(currentTerm, fieldAt.currentTerm);
-    record.writeDoubleLE(lastTerm, fieldAt.lastTerm);
-    record.writeDoubleLE(lastIndex, fieldAt.lastIndex);
-    record.writeUInt8(Number(hasVoted), fieldAt.hasVoted);
-    record.writeUInt32LE(crc32(this.fields), fieldAt.checksum);
+    view.setFloat64(fieldAt.currentTerm, currentTerm, true);
+    view.setFloat64(fieldAt.lastTerm, lastTerm, true);
+    view.setFloat64(fieldAt.lastIndex, lastIndex, true);
+    view.setUint8(fieldAt.hasVoted, Number(hasVoted));
+    view.setUint32(fieldAt.checksum, crc32(this.fields), true);
   }
 }
