@@ -105,14 +105,14 @@ export class RaftLoop {
    * @throws InvariantViolation when the state can no longer be trusted: the process must stop.
    */
   submit(input: RaftInput): void {
-    this.inputs.push(input);
     if (this.isRunning) {
+      this.inputs.push(input);
       return;
     }
     this.isRunning = true;
     this.catchUp();
     this.idleTicks = 0;
-    for (let next = this.inputs.shift(); next !== undefined; next = this.inputs.shift()) {
+    for (let next: RaftInput | undefined = input; next !== undefined; next = this.inputs.shift()) {
       this.take(next);
     }
     // Stays set after an error: a loop that threw takes no further input.
