@@ -30,14 +30,18 @@ export async function requireReadyNodes(world: World): Promise<void> {
   for (const machine of deployment.wanted) {
     const isReady = await operator.attempt((client) => client.ready().then(() => true), machine);
     const { appliedIndex, level } = machine.status() ?? { appliedIndex: 0, level: 0 };
-    if (level !== levelMax) {
-      report.violate('level', `${machine.id} is at level ${level} instead of ${levelMax}`);
-    }
+    requireHighestLevel(world, machine.id, level);
     if (isReady !== true || appliedIndex < index) {
       report.violate(
         'convergence',
         `${machine.id} is ${isReady ? 'ready' : 'not ready'} at entry ${appliedIndex} of ${index}`,
       );
     }
+  }
+}
+
+export function requireHighestLevel({ report }: World, who: string, level: number): void {
+  if (level !== levelMax) {
+    report.violate('level', `${who} is at level ${level} instead of ${levelMax}`);
   }
 }

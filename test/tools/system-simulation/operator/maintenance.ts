@@ -1,3 +1,4 @@
+import { requireHighestLevel } from '../checks/convergence-check.js';
 import { dataPrefix } from '../checks/watch-check.js';
 import { fileLagMsMax, nodeCounts } from '../cluster/deployment.js';
 import type { MaintenanceKind } from '../faults/kinds.js';
@@ -50,6 +51,7 @@ export class Maintenance {
         machine.start();
       }
     });
+    requireHighestLevel(this.world, 'the new cluster', this.world.epoch.store.level);
     await administrator.provision();
     for (let count = 0; count < writeCount; count += 1) {
       await operator.insist((client) => client.put(`${dataPrefix}${count % (2 * keyCount)}`, count));
