@@ -36,8 +36,11 @@ export function positionAfter(before: LogPosition, write: PositionChange): LogPo
   if (first === undefined || last === undefined) {
     return withHardState(before.hardState, write.hardState, { base, ...kept });
   }
-  assert(first.firstIndex <= kept.lastIndex + 1, 'a write leaves no gap in the log');
-  assert(first.firstIndex > base.index, 'a write begins after the base of the log');
+  assert(first.firstIndex <= kept.lastIndex + 1, `entry ${first.firstIndex} does not follow entry ${kept.lastIndex}`);
+  assert(
+    first.firstIndex > base.index,
+    `entry ${first.firstIndex} lies before the log, which begins after ${base.index}`,
+  );
   write.batches.forEach((batch, position) => {
     const previous = write.batches[position - 1];
     assert(previous === undefined || batch.firstIndex === previous.lastIndex + 1, 'batches follow each other');
@@ -53,8 +56,8 @@ function withHardState(
   const hardState = nextHardState(before, wanted, log.lastIndex);
   assert(hardState !== null || log.lastIndex === 0, 'the first entries are written together with the hard state');
   if (hardState !== null) {
-    assert(log.lastTerm <= hardState.currentTerm, 'no entry is ahead of the current term');
-    assert(hardState.commitIndex <= log.lastIndex, 'no committed entry is removed');
+    assert(log.lastTerm <= hardState.currentTerm, `an entry of term ${log.lastTerm} is ahead of the current term`);
+    assert(hardState.commitIndex <= log.lastIndex, `the committed entry ${hardState.commitIndex} would be removed`);
   }
   // No spread: V8 11 gives each object that begins with one and has more properties a hidden class of its own.
   return { hardState, base: log.base, lastIndex: log.lastIndex, lastTerm: log.lastTerm };
@@ -66,9 +69,9 @@ function nextHardState(before: HardState | null, wanted: HardState | null, lastI
     return before;
   }
   if (before !== null) {
-    assert(wanted.currentTerm >= before.currentTerm, 'the term never falls');
+    assert(wanted.currentTerm >= before.currentTerm, `term ${before.currentTerm} would be taken back`);
     const voted = wanted.currentTerm === before.currentTerm ? before.votedFor : null;
-    assert(voted === null || wanted.votedFor === voted, 'the vote of a term never changes');
+    assert(voted === null || wanted.votedFor === voted, `the vote of term ${wanted.currentTerm} would be changed`);
   }
   const commitIndex = Math.max(before?.commitIndex ?? 0, Math.min(wanted.commitIndex, lastIndex));
   return { currentTerm: wanted.currentTerm, votedFor: wanted.votedFor, commitIndex };

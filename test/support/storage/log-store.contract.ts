@@ -270,17 +270,22 @@ export function describeLogStore(name: string, makeFixture: () => StoreFixture):
     });
 
     it.each([
-      ['leaves a gap', append(entries({ first: 5, last: 5 }))],
-      ['takes back a term', append([], hardState(1))],
-      ['changes a vote', append([], hardState(2, 0, 'n9'))],
-      ['removes a committed entry', append(entries({ first: 2, last: 2, term: 2 }))],
-      ['is of a term to come', append(entries({ first: 4, last: 4, term: 3 }))],
-      ['is out of order', append([entry(4, 2), entry(6, 2)])],
-      ['goes back in its terms', append([entry(4, 2), entry(5, 1)])],
-    ])('stops at a write that %s', async (_what, wrong) => {
+      ['leaves a gap', append(entries({ first: 5, last: 5 })), 'entry 5 does not follow entry 3'],
+      [
+        'begins before the log',
+        { ...append([entry(4, 2)]), reset: { index: 5, term: 2 } },
+        'entry 4 lies before the log, which begins after 5',
+      ],
+      ['takes back a term', append([], hardState(1)), 'term 2 would be taken back'],
+      ['changes a vote', append([], hardState(2, 0, 'n9')), 'the vote of term 2 would be changed'],
+      ['removes a committed entry', append([entry(2, 2)]), 'the committed entry 3 would be removed'],
+      ['is of a term to come', append([entry(4, 3)]), 'an entry of term 3 is ahead of the current term'],
+      ['is out of order', append([entry(4, 2), entry(6, 2)]), 'entry 6 does not follow entry 4'],
+      ['goes back in its terms', append([entry(4, 2), entry(5, 1)]), 'the term or time of entry 5 goes back'],
+    ])('stops at a write that %s', async (_what, wrong, reason) => {
       await stores.log.write(append(entries({ first: 1, last: 3 }), hardState(2, 3, 'n1')));
 
-      await expect(stores.log.write(wrong)).rejects.toThrow('broken invariant');
+      await expect(stores.log.write(wrong)).rejects.toThrow(`broken invariant: ${reason}`);
 
       const found = await afterCrash();
       expect(places(found.entries)).toBe('1@1 2@1 3@1');
