@@ -3,6 +3,7 @@ import { readNames } from '../command.js';
 import type { Findings } from '../command.js';
 import { atMost } from '../figures.js';
 import type { Goal, Table } from '../figures.js';
+import { sendUntilTaken } from '../load/send-until-taken.js';
 import { threadCpuUs } from '../processes.js';
 import { longestLagMs, urlOf, withRaftdb } from '../systems/raftdb.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';
@@ -14,7 +15,7 @@ const BOUNDS_MS = [500, 50];
 const CASE_TIMEOUT_MS = 900_000;
 /** A node measures lag from one tick of a timer to the next, so a stall needs a tick on either side. */
 const LAG_TICKS_MS = 50;
-/** So that no case is refused. The history has its largest default. */
+/** So that no case exceeds a limit. The history has its largest default. */
 const FLAGS = [
   `--store-bytes-max=${2 ** 40}`,
   `--history-bytes-max=${64 * 2 ** 20}`,
@@ -80,11 +81,6 @@ function senderTo(url: string): Send {
       throw new Error(`a case took more than ${CASE_TIMEOUT_MS} ms`);
     }
     const timeout = method === 'GET' ? '' : `${path.includes('?') ? '&' : '?'}timeout=60s`;
-    const response = await fetch(url + path + timeout, { method, body });
-    const text = await response.text();
-    if (!response.ok) {
-      throw new Error(`${method} ${path.slice(0, 80)} got ${response.status}: ${text}`);
-    }
-    return text;
+    return await sendUntilTaken(url, { method, path: path + timeout, body });
   };
 }

@@ -1,8 +1,7 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { medians } from '../figures.js';
 import { cpuTimeUs } from '../processes.js';
 import type { System } from '../systems/system.js';
-import type { BenchRequest } from './requests.js';
+import { sendUntilTaken } from './send-until-taken.js';
 import { sendInTurn } from './send.js';
 import { entryOf, requestsOf } from './workloads.js';
 import type { Workload } from './workloads.js';
@@ -111,20 +110,4 @@ export async function fill(system: System, keys: number): Promise<void> {
     }
   };
   await Promise.all(Array.from({ length: FILLS_AT_ONCE }, filler));
-}
-
-/** Repeats a request that is refused with Retry-After. @throws Error for any other answer than 2xx. */
-async function sendUntilTaken(url: string, { method, path, body }: BenchRequest): Promise<void> {
-  for (;;) {
-    const answer = await fetch(url + path, { method, body, headers: { 'content-type': 'application/json' } });
-    await answer.arrayBuffer();
-    const retryAfter = answer.headers.get('retry-after');
-    if (answer.ok) {
-      return;
-    }
-    if (answer.status !== 503 || retryAfter === null) {
-      throw new Error(`${method} ${path} at ${url} was answered ${answer.status}`);
-    }
-    await pause(Number(retryAfter) * 1000);
-  }
 }
